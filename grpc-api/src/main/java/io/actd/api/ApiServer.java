@@ -5,7 +5,6 @@ import io.actd.api.audit.AuditLog;
 import io.actd.api.auth.Access;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.MethodTable;
-import io.actd.api.call.RpcFailure;
 import io.actd.api.concurrency.ElectionService;
 import io.actd.api.concurrency.Lines;
 import io.actd.api.concurrency.LockService;
@@ -23,49 +22,50 @@ import io.actd.api.service.KvService;
 import io.actd.api.service.LeaseService;
 import io.actd.api.service.MaintenanceService;
 import io.actd.api.service.Proposer;
+import io.actd.api.socket.Acceptor;
+import io.actd.api.socket.Poller;
 import io.actd.api.stream.Streams;
 import io.actd.environment.Memory;
 import io.actd.member.MemberApi;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
 import io.actd.protocol.health.HealthOuterClass;
 import io.actd.protocol.lock.Locks;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
-import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.SystemMaterializer;
-import org.apache.pekko.stream.javadsl.Tcp;
 
 /** A bound client port. Serves from {@link Prepared#bind} until {@link #stop}. */
 public final class ApiServer {
-    private final Tcp.ServerBinding binding;
+    private final Acceptor binding;
     private final ClientPort connections;
-    private final SharedKillSwitch streams;
+    private final CallChain chain;
 
-    private ApiServer(Tcp.ServerBinding binding, ClientPort connections, SharedKillSwitch streams) {
+    private ApiServer(Acceptor binding, ClientPort connections, CallChain chain) {
         this.connections = connections;
         this.binding = binding;
-        this.streams = streams;
+        this.chain = chain;
     }
 
     /** Everything clients can ask of a member, made ready before there is a port. */
     public static final class Prepared {
         private final ActorSystem<?> system;
         private final ServerSettings settings;
-        private final SharedKillSwitch streams;
+        private final CallChain chain;
         private final Materializer materializer;
+        private final Poller poller;
         private final ApiConfig config;
         private final Duration patience;
         private final Memory memory;
@@ -79,13 +79,13 @@ public final class ApiServer {
             this.settings = HttpSettings.of(system, config);
             this.config = config;
             this.memory = member.memory();
-            this.streams = KillSwitches.shared("api-streams");
+            this.poller = new Poller(system.classicSystem());
             this.materializer = SystemMaterializer.get(system).materializer();
             this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
             var access = new Access(member, config.login());
             var table = methods(system, member, access, config, metrics);
             var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
-            var chain = new CallChain(member, metrics, streams, config.electionTimeout(), audit);
+            this.chain = new CallChain(member, metrics, system, config.electionTimeout(), audit);
             this.patience = system.settings().config().getDuration("actd.api.request-patience");
             this.calls = new GrpcCalls(
                     table,
@@ -125,9 +125,13 @@ public final class ApiServer {
                     memory.of(Memory.Holder.CONNECTIONS),
                     limits);
             var connections = new ClientPort(system.classicSystem(), settings, http2, context, waiting);
-            return connections
-                    .bind(networkInterface, port)
-                    .thenApply(binding -> new ApiServer(binding, connections, streams));
+            try {
+                var address = new InetSocketAddress(networkInterface, port);
+                var binding = new Acceptor(system.classicSystem(), poller, address, settings, connections::serve);
+                return CompletableFuture.completedFuture(new ApiServer(binding, connections, chain));
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
         }
     }
 
@@ -138,7 +142,7 @@ public final class ApiServer {
 
     /** The port at which it listens; if port 0 was asked for, the port that the system chose. */
     public int port() {
-        return binding.localAddress().getPort();
+        return binding.address().getPort();
     }
 
     private static MethodTable methods(
@@ -168,15 +172,15 @@ public final class ApiServer {
     }
 
     public InetSocketAddress address() {
-        return binding.localAddress();
+        return binding.address();
     }
 
     /**
-     * Ends open streams with {@code etcdserver: server stopped} (spec W-33), takes no new connection, lets running
+     * Ends open streams and waiting calls with {@code etcdserver: server stopped} (spec W-33), takes no new connection, lets running
      * unary calls finish within {@code grace}, then cuts what is left.
      */
     public CompletionStage<Done> stop(Duration grace) {
-        streams.abort(new RpcFailure(Refusal.STOPPED));
+        chain.stop();
         return binding.unbind().thenCompose(unbound -> connections.terminate(grace));
     }
 }

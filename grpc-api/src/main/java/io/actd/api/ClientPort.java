@@ -1,23 +1,21 @@
 package io.actd.api;
 
+import io.actd.api.http1.Http1Connection;
 import io.actd.api.http2.Http2Connection;
 import io.actd.api.http2.Http2Settings;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.limit.ClientLimits.Limit;
 import io.actd.api.limit.WaitingCalls;
+import io.actd.api.socket.Connection;
+import io.actd.api.socket.SocketStage;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.impl.engine.http2.Http2;
-import org.apache.pekko.http.impl.engine.http2.ProtocolSwitch;
 import org.apache.pekko.http.impl.engine.server.GracefulTerminatorStage;
 import org.apache.pekko.http.impl.engine.server.HttpAttributes$;
 import org.apache.pekko.http.impl.engine.server.MasterServerTerminator;
@@ -36,9 +34,6 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 import scala.Option;
 import scala.concurrent.Future;
@@ -47,7 +42,7 @@ import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Accepts the connections of one port and serves them: HTTP/1 by pekko-http's server, HTTP/2 by {@link Http2Connection}. With TLS
+ * Serves the connections of one port: HTTP/1 by {@link Http1Connection}, HTTP/2 by {@link Http2Connection}. With TLS
  * the handshake chooses between them; without, the client's first bytes do.
  */
 final class ClientPort {
@@ -61,7 +56,9 @@ final class ClientPort {
     private final ClientLimits limits;
     private final WaitingCalls waiting;
     private final MasterServerTerminator connections;
-    private final Supplier<Flow<ByteString, ByteString, Future<ServerTerminator>>> server;
+
+    /** By the first bytes of a connection. */
+    private final Function<ByteString, Flow<ByteString, ByteString, Future<ServerTerminator>>> server;
 
     ClientPort(
             ActorSystem system,
@@ -74,74 +71,73 @@ final class ClientPort {
         this.limits = http2.limits();
         this.waiting = waiting;
         this.connections = new MasterServerTerminator(system.log());
-        var first = http1(http2.handler()).asScala();
+        var first = Flow.fromGraph(new Http1Connection(http2.handler(), fullServer(context.isSecure())))
+                .asScala();
         var second = Flow.fromGraph(new Http2Connection(http2)).asScala();
         if (context instanceof HttpsConnectionContext secure) {
-            this.server =
-                    () -> Http2.get(system).httpsWithAlpn(secure, first, second).asJava();
+            this.server = begun ->
+                    Http2.get(system).httpsWithAlpn(secure, first, second).asJava();
         } else {
-            var either = ProtocolSwitch.apply(
-                    begun -> Http2Connection.beginsWith(begun.bytes()) ? "h2" : "http/1.1", first, second);
-            var plain = Flow.fromGraph(either).join(NO_TLS);
-            this.server = () -> plain;
+            var plainFirst = withoutTls(first.asJava());
+            var plainSecond = withoutTls(second.asJava());
+            this.server = begun -> Http2Connection.beginsWith(begun) ? plainSecond : plainFirst;
         }
+    }
+
+    private static Flow<ByteString, ByteString, Future<ServerTerminator>> withoutTls(
+            Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> server) {
+        return server.join(NO_TLS).mapMaterializedValue(Future::successful);
     }
 
     /** It never upgrades to HTTP/2: without TLS, HTTP/2 serves only gRPC (spec wire.md §9). */
-    private Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> http1(
-            Function<? super HttpRequest, ? extends CompletionStage<?>> handler) {
-        var layer = Http.apply(system).serverLayer(settings, Option.empty(), system.log(), false);
-        return Flow.of(HttpRequest.class)
+    private Http1Connection.FullServer fullServer(boolean secure) {
+        var layer = BidiFlow.fromGraph(GracefulTerminatorStage.apply(system, settings)
+                .atop(Http.apply(system).serverLayer(settings, Option.empty(), system.log(), secure)));
+        return handler -> Flow.of(HttpRequest.class)
                 .mapAsync(1, request -> handler.apply(request).thenApply(HttpResponse.class::cast))
-                .joinMat(
-                        BidiFlow.fromGraph(
-                                GracefulTerminatorStage.apply(system, settings).atop(layer)),
-                        Keep.right());
+                .joinMat(layer, Keep.right());
     }
 
-    CompletionStage<Tcp.ServerBinding> bind(String networkInterface, int port) {
-        return Tcp.get(system)
-                .bind(networkInterface, port, settings.backlog(), List.of(), false, Optional.empty())
-                .mapAsyncUnordered(settings.maxConnections(), this::serve)
-                .to(Sink.ignore())
-                .run(system);
-    }
-
-    /** The result is completed when the connection has ended. It never fails. */
-    private CompletionStage<Done> serve(Tcp.IncomingConnection connection) {
-        var client = connection.remoteAddress();
+    /** A connection gets its stream with its first bytes. Until then it costs little. */
+    void serve(Connection connection) {
+        var client = connection.client();
         if (!limits.enters(client)) {
-            Source.<ByteString>empty().via(connection.flow()).runWith(Sink.cancelled(), system);
-            return CompletableFuture.completedFuture(Done.getInstance());
+            connection.close();
+            return;
         }
-        var left = waiting.begin(client);
-        var socket = connection.flow();
-        if (settings.timeouts().idleTimeout() instanceof FiniteDuration idle) {
-            socket = socket.join(BidiFlow.bidirectionalIdleTimeout(Duration.ofNanos(idle.toNanos())));
-        }
-        var running = socket.watchTermination(Keep.right())
-                .joinMat(server.get(), Keep.both())
+        connection.clientLeft().thenRunAsync(waiting.begin(client), system.dispatcher());
+        connection.closed().whenComplete((done, failure) -> {
+            if (failure instanceof TimeoutException) limits.met(Limit.IDLE, client);
+            limits.left(client);
+        });
+        if (settings.timeouts().idleTimeout() instanceof FiniteDuration idle)
+            connection.resetWhenIdle(DurationConverters.toJava(idle), system);
+        connection.read(first -> system.dispatcher().execute(() -> {
+            try {
+                if (first.isEmpty()) connection.close();
+                else run(connection, first);
+            } catch (RuntimeException e) {
+                connection.reset(e);
+                throw e;
+            }
+        }));
+    }
+
+    private void run(Connection connection, ByteString first) {
+        server.apply(first)
+                .join(Flow.fromGraph(new SocketStage(connection, first)))
                 .addAttributes(HttpAttributes$.MODULE$
-                        .remoteAddress(client)
+                        .remoteAddress(connection.client())
                         .and(Http$.MODULE$.cancellationStrategyAttributeForDelay(settings.streamCancellationDelay())))
-                .run(system);
-        var ended = running.first()
-                .handleAsync(
-                        (done, failure) -> {
-                            if (failure instanceof TimeoutException) limits.met(Limit.IDLE, client);
-                            limits.left(client);
-                            left.run();
-                            return Done.getInstance();
-                        },
-                        system.dispatcher());
-        running.second()
+                .run(system)
                 .foreach(
                         terminator -> {
                             connections.registerConnection(terminator, system.dispatcher());
-                            return ended.thenRun(() -> connections.removeConnection(terminator));
+                            return connection
+                                    .closed()
+                                    .whenComplete((done, failure) -> connections.removeConnection(terminator));
                         },
                         system.dispatcher());
-        return ended;
     }
 
     /** Lets running calls finish within the grace period, and then ends all connections. */

@@ -177,6 +177,17 @@ class GatewayTest {
     }
 
     @Test
+    void clientCancelsOneCallOfItsConnection_theKeyGoes() throws Exception { // spec LK-8
+        var lock = "{\"name\":\"" + base64("cancelled") + "\"}";
+        post("/v3/lock/lock", lock);
+        var second = client.sendAsync(
+                post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(lock)), HttpResponse.BodyHandlers.ofString());
+        LiveServer.await("in line", () -> count("cancelled/") == 2);
+        second.cancel(true);
+        LiveServer.await("the key goes", () -> count("cancelled/") == 1);
+    }
+
+    @Test
     void deadline_endsAWait() throws Exception { // spec wire.md §8.5
         for (int lease = 3; lease <= 4; lease++) post("/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
         var name = "{\"name\":\"" + base64("late") + "\",\"lease\":";

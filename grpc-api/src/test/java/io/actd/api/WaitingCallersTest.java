@@ -33,6 +33,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -117,6 +118,17 @@ class WaitingCallersTest {
         var late = lock(2, CallOptions.DEFAULT.withDeadlineAfter(500, TimeUnit.MILLISECONDS));
         assertTrue(late.status().startsWith("DEADLINE_EXCEEDED"));
         LiveServer.await("the key goes", () -> keys() == 1);
+    }
+
+    @Test
+    void serverStops_waitingCallersAreTold() throws Exception { // spec W-33
+        lease(1);
+        lease(2);
+        lock(1, CallOptions.DEFAULT).next();
+        var second = lock(2, CallOptions.DEFAULT);
+        LiveServer.await("in line", () -> keys() == 2);
+        server.server().stop(Duration.ofMinutes(1));
+        assertTrue(second.status().endsWith("etcdserver: server stopped"));
     }
 
     @Test

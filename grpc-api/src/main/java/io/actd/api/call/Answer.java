@@ -19,4 +19,7 @@ public interface Answer {
 
     /** False if the call had its answer before. Never throws. */
     boolean failed(GrpcStatus status);
+
+    /** Runs the action if the client cancels the call or its connection ends. */
+    void whenAbandoned(Runnable action);
 }

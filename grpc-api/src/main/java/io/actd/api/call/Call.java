@@ -7,6 +7,7 @@ import io.actd.door.Reply;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.state.LongRange;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * A unary call waiting for its answer. The first answer counts, on any thread.
  *
  * <p>A deadline sets no timer: the member answers everything within T (spec OP-61), and clients watch their own deadlines. This
- * class only suppresses answers that come too late.
+ * class only suppresses answers that come too late. {@link #mayWait} changes that.
  */
 public final class Call implements Reply {
     private final Method.Unary<?> method;
     private final Caller caller;
     private final Answer answer;
     private final Audit.@Nullable Entry audited;
+    private final LongCalls longCalls;
+    private final CompletableFuture<GrpcStatus> ended = new CompletableFuture<>();
     private final long mark;
     /** Null if the call is not traced. */
     private final ApiMetrics.@Nullable Trace trace;
@@ -29,17 +32,27 @@ public final class Call implements Reply {
     private Refusal noRoom = Refusal.TOO_MANY_REQUESTS;
 
     /** @param audited null if the call is not written down */
-    Call(Method.Unary<?> method, Caller caller, Answer answer, Audit.@Nullable Entry audited) {
+    Call(Method.Unary<?> method, Caller caller, Answer answer, LongCalls longCalls, Audit.@Nullable Entry audited) {
         this.audited = audited;
         this.method = method;
         this.caller = caller;
         this.answer = answer;
+        this.longCalls = longCalls;
         this.mark = method.counters().started();
         this.trace = method.counters().trace(caller.traceParent());
     }
 
     public Caller caller() {
         return caller;
+    }
+
+    /** The answer may take any time. From now on the call fails if its client leaves, or as {@link LongCalls} says. */
+    public void mayWait(Runnable onFailure) {
+        ended.thenAccept(status -> {
+            if (!status.equals(GrpcStatus.OK)) onFailure.run();
+        });
+        answer.whenAbandoned(() -> fail(GrpcStatus.CLIENT_LEFT));
+        longCalls.watch(this, ended);
     }
 
     /** The call has proposed a command with this request id. */
@@ -98,6 +111,7 @@ public final class Call implements Reply {
         method.counters().handled(status.code(), mark);
         if (trace != null) trace.ended(status.code());
         if (audited != null) audited.ended(status, response);
+        ended.complete(status);
     }
 
     /** Answers with the status of an {@link RpcFailure}, or with an internal error if the failure is unexpected. */

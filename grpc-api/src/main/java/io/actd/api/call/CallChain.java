@@ -7,6 +7,8 @@ import io.actd.protocol.Refusal;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -18,33 +20,33 @@ public final class CallChain {
 
     private final Reads member;
     private final ApiMetrics metrics;
-    private final SharedKillSwitch ending;
+    private final SharedKillSwitch ending = KillSwitches.shared("api-streams");
+    private final LongCalls longCalls;
     private final Duration electionTimeout;
     private final @Nullable Audit audit;
     private final AtomicLong heldBytes = new AtomicLong();
 
     /**
-     * @param ending ends every open stream when the server stops
      * @param electionTimeout period of the checks of spec W-29
      * @param audit null if calls are not written down
      */
     public CallChain(
-            Reads member,
-            ApiMetrics metrics,
-            SharedKillSwitch ending,
-            Duration electionTimeout,
-            @Nullable Audit audit) {
+            Reads member, ApiMetrics metrics, ActorSystem<?> system, Duration electionTimeout, @Nullable Audit audit) {
         this.audit = audit;
         this.member = member;
         this.metrics = metrics;
-        this.ending = ending;
+        this.longCalls = new LongCalls(member, system, electionTimeout);
         this.electionTimeout = electionTimeout;
     }
 
     /** Never throws; the answer comes now or later, on any thread. */
     public <Q extends Message> Call serve(Method.Unary<Q> method, Q request, Caller caller, Answer answer) {
         var call = new Call(
-                method, caller, answer, audit == null ? null : audit.begin(method.descriptor(), request, caller));
+                method,
+                caller,
+                answer,
+                longCalls,
+                audit == null ? null : audit.begin(method.descriptor(), request, caller));
         if (audit == null || audit.room().isDone()) serve(method, request, call);
         else hold(audit, method, request, call);
         return call;
@@ -103,6 +105,12 @@ public final class CallChain {
                 .serve(counted, caller)
                 .via(ending.flow())
                 .via(new CallWatch<R>(counters, mark, caller, electionTimeout, member, audited));
+    }
+
+    /** Ends all streams and all calls that wait without limit (spec W-33). */
+    public void stop() {
+        ending.abort(new RpcFailure(Refusal.STOPPED));
+        longCalls.stop();
     }
 
     /** Steps 2 to 4 of spec O-1. */

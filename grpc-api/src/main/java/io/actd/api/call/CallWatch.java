@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * (spec W-29).
  */
 final class CallWatch<R extends Message> extends GraphStage<FlowShape<R, R>> {
-    private static final int CHECKS_WITHOUT_LEADER = 3;
-    private static final GrpcStatus CLIENT_LEFT = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
+    static final int CHECKS_WITHOUT_LEADER = 3;
     private static final String LEADER = "leader";
     private static final String DEADLINE = "deadline";
 
@@ -67,7 +66,7 @@ final class CallWatch<R extends Message> extends GraphStage<FlowShape<R, R>> {
 
     private final class Logic extends TimerGraphStageLogic {
         private int checksWithoutLeader;
-        private GrpcStatus status = CLIENT_LEFT; // unless something else happens
+        private GrpcStatus status = GrpcStatus.CLIENT_LEFT; // unless something else happens
 
         Logic() {
             super(shape);

@@ -41,6 +41,7 @@ public record GrpcStatus(int code, String message) {
             "Unauthenticated");
 
     public static final GrpcStatus OK = new GrpcStatus(0, "");
+    public static final GrpcStatus CLIENT_LEFT = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
 
     public String name() {
         return NAMES.get(code);

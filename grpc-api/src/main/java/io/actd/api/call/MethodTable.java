@@ -44,7 +44,7 @@ public final class MethodTable {
         put(new Method.Unary<>(known.descriptor(), byLearners, known.counters(), requests, body));
     }
 
-    /** A method whose answers to one request take their time, or are many. No learner serves it. */
+    /** A method with many answers to one request. No learner serves it. */
     public <Q extends Message, R extends Message> void answers(
             String service, String method, Parser<Q> requests, Method.LongBody<Q, R> body) {
         answers(service, method, requests, false, body);

@@ -40,27 +40,27 @@ public final class ElectionService {
     }
 
     public void into(MethodTable table) {
-        table.answers(SERVICE, "Campaign", CampaignRequest.parser(), this::campaign);
+        table.unary(SERVICE, "Campaign", CampaignRequest.parser(), this::campaign);
         table.unary(SERVICE, "Proclaim", ProclaimRequest.parser(), this::proclaim);
         table.unary(SERVICE, "Leader", LeaderRequest.parser(), this::leader);
         table.answers(SERVICE, "Observe", LeaderRequest.parser(), this::observe);
         table.unary(SERVICE, "Resign", ResignRequest.parser(), this::resign);
     }
 
-    private Source<CampaignResponse, NotUsed> campaign(CampaignRequest request, Caller caller) {
-        return Turn.of(lines, request.getName(), request.getLease(), request.getValue(), caller)
-                .map(won -> {
-                    var place = won.place();
-                    var leader = LeaderKey.newBuilder()
-                            .setName(request.getName())
-                            .setKey(place.key())
-                            .setRev(place.createRevision())
-                            .setLease(place.lease());
-                    return CampaignResponse.newBuilder()
-                            .setHeader(place.header())
-                            .setLeader(leader)
-                            .build();
-                });
+    private void campaign(CampaignRequest request, Call call) {
+        var turn = Turn.await(lines, request.getName(), request.getLease(), request.getValue(), call);
+        Lines.answer(call, turn.thenApply(won -> {
+            var place = won.place();
+            var leader = LeaderKey.newBuilder()
+                    .setName(request.getName())
+                    .setKey(place.key())
+                    .setRev(place.createRevision())
+                    .setLease(place.lease());
+            return CampaignResponse.newBuilder()
+                    .setHeader(place.header())
+                    .setLeader(leader)
+                    .build();
+        }));
     }
 
     /** Spec EL-4. */

@@ -36,8 +36,8 @@ import java.util.function.Supplier;
 
 /**
  * The requests that locks and elections make to the member on behalf of their callers. Every refusal reaches the client as
- * UNKNOWN with its own text, except an expired deadline (spec E0.6). Code that goes on with an answer runs on threads that
- * may block.
+ * UNKNOWN with its own text, except an expired deadline (spec E0.6). Code that goes on with the answer to a write runs in
+ * the applier, and must not block.
  */
 public final class Lines {
     private static final int MOST_OPS = 128;
@@ -139,8 +139,7 @@ public final class Lines {
     private <R extends Message> CompletableFuture<R> propose(
             InternalRaftRequest command, Caller caller, Class<R> response) {
         var answer = new CompletableFuture<R>();
-        Reply reply =
-                outcome -> member.blockingExecutor().execute(() -> settle(answer, () -> response.cast(ok(outcome))));
+        Reply reply = outcome -> settle(answer, () -> response.cast(ok(outcome)));
         if (!proposer.refusedForSpace(command, reply)) proposer.propose(command, caller, reply);
         return answer;
     }
@@ -176,6 +175,7 @@ public final class Lines {
         return fresh(() -> {
             var refusal = member.state().checks(now(user)).check(range);
             if (refusal != null) throw failure(refusal);
+            if (member.state().isCorrupt()) throw new RpcFailure(Refusal.STORE_CORRUPT);
             return read(key);
         });
     }

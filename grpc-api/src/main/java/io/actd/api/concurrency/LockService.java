@@ -1,14 +1,11 @@
 package io.actd.api.concurrency;
 
 import io.actd.api.call.Call;
-import io.actd.api.call.Caller;
 import io.actd.api.call.MethodTable;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.LockResponse;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.lock.UnlockResponse;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code v3lockpb.Lock} (spec §13). */
 public final class LockService {
@@ -21,16 +18,16 @@ public final class LockService {
     }
 
     public void into(MethodTable table) {
-        table.answers(SERVICE, "Lock", LockRequest.parser(), this::lock);
+        table.unary(SERVICE, "Lock", LockRequest.parser(), this::lock);
         table.unary(SERVICE, "Unlock", UnlockRequest.parser(), this::unlock);
     }
 
-    private Source<LockResponse, NotUsed> lock(LockRequest request, Caller caller) {
-        return Turn.of(lines, request.getName(), request.getLease(), null, caller)
-                .map(won -> LockResponse.newBuilder()
-                        .setHeader(won.now())
-                        .setKey(won.place().key())
-                        .build());
+    private void lock(LockRequest request, Call call) {
+        var turn = Turn.await(lines, request.getName(), request.getLease(), null, call);
+        Lines.answer(call, turn.thenApply(won -> LockResponse.newBuilder()
+                .setHeader(won.now())
+                .setKey(won.place().key())
+                .build()));
     }
 
     /** Any caller that knows the key may unlock it (spec LK-9). */

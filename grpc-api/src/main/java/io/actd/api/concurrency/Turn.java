@@ -1,6 +1,7 @@
 package io.actd.api.concurrency;
 
 import com.google.protobuf.ByteString;
+import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
 import io.actd.mvcc.KeyRange;
 import io.actd.protocol.api.RangeRequest;
@@ -10,8 +11,6 @@ import io.actd.protocol.api.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +40,8 @@ final class Turn {
      */
     record Won(Place place, ResponseHeader now) {}
 
+    private static final int SHORT_LINE = 64;
+
     private final Lines lines;
     private final ByteString name;
     private volatile String user = "";
@@ -61,14 +62,10 @@ final class Turn {
      * @param value value for the caller's key, also if the key exists already; null: an existing key keeps its value, a new key
      *     is empty
      */
-    static Source<Won, NotUsed> of(
-            Lines lines, ByteString name, long lease, @Nullable ByteString value, Caller caller) {
-        return Source.lazySource(() -> {
-                    var turn = new Turn(lines, name);
-                    return Source.completionStage(turn.come(lease, value, caller))
-                            .watchTermination((none, ended) -> ended.whenComplete((done, failure) -> turn.leave()));
-                })
-                .mapMaterializedValue(none -> NotUsed.getInstance());
+    static CompletionStage<Won> await(Lines lines, ByteString name, long lease, @Nullable ByteString value, Call call) {
+        var turn = new Turn(lines, name);
+        call.mayWait(turn::leave);
+        return turn.come(lease, value, call.caller());
     }
 
     private CompletionStage<Won> come(long lease, @Nullable ByteString value, Caller caller) {
@@ -81,7 +78,16 @@ final class Turn {
                 .thenCompose(mine -> value == null || mine.value() == null || value.equals(mine.value())
                         ? CompletableFuture.completedStage(mine)
                         : proclaim(mine, value, caller))
-                .thenCompose(mine -> waitForOlder(mine, false));
+                .thenCompose(this::waitInLine);
+    }
+
+    /** Runs in the applier, which must not search a long line. */
+    private CompletionStage<Won> waitInLine(Place mine) {
+        if (!lines.member().state().store().isLarger(Lines.all(name), 0, SHORT_LINE, Long.MAX_VALUE))
+            return waitForOlder(mine, false);
+        return CompletableFuture.completedStage(mine)
+                .thenComposeAsync(
+                        same -> waitForOlder(mine, false), lines.member().blockingExecutor());
     }
 
     private CompletionStage<Place> enter(long lease, ByteString value, Caller caller) {
@@ -112,7 +118,7 @@ final class Turn {
 
     private synchronized Place entered(Place mine) {
         place = mine;
-        if (over) lines.giveUp(mine.key(), mine.createRevision(), user); // left meanwhile
+        if (over) giveUp(); // left meanwhile
         return mine;
     }
 
@@ -138,9 +144,9 @@ final class Turn {
                     // A key created at another revision is a new place, at the end of the line.
                     boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != mine.createRevision();
                     if (lost) throw Lines.failure("mutex: session is expired");
-                    return won(mine, now.getHeader());
+                    return new Won(mine, now.getHeader());
                 })
-                : CompletableFuture.completedStage(won(mine, mine.header()));
+                : CompletableFuture.completedStage(new Won(mine, mine.header()));
     }
 
     /** The last key of the range that was there before mine; null if there is none. */
@@ -154,15 +160,15 @@ final class Turn {
         return older;
     }
 
-    private synchronized Won won(Place mine, ResponseHeader now) {
-        over = true;
-        return new Won(mine, now);
-    }
-
     private synchronized void leave() {
-        if (over) return;
         over = true;
         if (older != null) older.close();
-        if (place != null) lines.giveUp(place.key(), place.createRevision(), user);
+        giveUp();
+    }
+
+    /** A key of an earlier call stays, unless this call has seen it wait: the earlier call may hold the lock. */
+    private void giveUp() {
+        if (place != null && (place.value() == null || older != null))
+            lines.giveUp(place.key(), place.createRevision(), user);
     }
 }

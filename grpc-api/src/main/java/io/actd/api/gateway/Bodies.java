@@ -51,7 +51,7 @@ record Bodies(int maxBytes, Memory.Share held, Duration patience, Materializer m
                 .handle((done, failure) -> {
                     whole.close();
                     if (failure instanceof TimeoutException) throw new RpcFailure(Refusal.DEADLINE_EXCEEDED);
-                    if (failure != null) throw new RpcFailure(new GrpcStatus(GrpcStatus.CANCELLED, "context canceled"));
+                    if (failure != null) throw new RpcFailure(GrpcStatus.CLIENT_LEFT);
                     if (whole.length > maxJsonBytes()) {
                         throw tooLarge("actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
                     }

@@ -122,8 +122,11 @@ public final class Gateway {
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
             Method.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
-        var answer =
-                new JsonAnswer(headers.trailers(), replies, (open, reads, to) -> sendLong(request, open, reads, to));
+        var answer = new JsonAnswer(
+                headers.trailers(),
+                replies,
+                (open, reads, to) -> sendLong(request, open, reads, to),
+                left -> streams.waiting().whenLeft(headers.caller().address(), left));
         bodies.whole(request).whenComplete((body, failure) -> {
             if (failure == null) serve(method, body, headers.caller(), answer);
             else answer.failed(RpcFailure.of(failure).status());

@@ -3,16 +3,17 @@ package io.actd.api.gateway;
 import com.google.protobuf.Message;
 import io.actd.api.call.Answer;
 import io.actd.api.call.GrpcStatus;
+import io.actd.api.call.Pending;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.environment.Memory;
 import io.actd.state.LongRange;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The answer of a unary call as JSON: the very future that the connection waits for. */
-final class JsonAnswer extends CompletableFuture<HttpResponse> implements Answer {
+final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     /** How a long range is answered. */
     @FunctionalInterface
     interface LongRanges {
@@ -22,12 +23,15 @@ final class JsonAnswer extends CompletableFuture<HttpResponse> implements Answer
     private final boolean trailers;
     private final Memory.Share replies;
     private final LongRanges ranges;
+    private final UnaryOperator<Runnable> whenLeft;
 
     /**
      * @param trailers the client takes headers behind the answer, too
      * @param replies what answers may hold
+     * @param whenLeft as {@link io.actd.api.limit.WaitingCalls#whenLeft}, because a connection of HTTP/1 abandons no response
      */
-    JsonAnswer(boolean trailers, Memory.Share replies, LongRanges ranges) {
+    JsonAnswer(boolean trailers, Memory.Share replies, LongRanges ranges, UnaryOperator<Runnable> whenLeft) {
+        this.whenLeft = whenLeft;
         this.trailers = trailers;
         this.replies = replies;
         this.ranges = ranges;
@@ -48,6 +52,12 @@ final class JsonAnswer extends CompletableFuture<HttpResponse> implements Answer
         if (isDone()) return false;
         ranges.answer(open, reads, this);
         return true;
+    }
+
+    @Override
+    public void whenAbandoned(Runnable action) {
+        super.whenAbandoned(action);
+        thenRun(whenLeft.apply(this::abandon));
     }
 
     @Override

@@ -3,13 +3,11 @@ package io.actd.api.gateway;
 import com.google.protobuf.Message;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
-import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.Method;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.limit.WaitingCalls;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -23,12 +21,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Calls with late or many answers: a line of JSON for each answer (spec wire.md §8.3). */
+/** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
 record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
     <Q extends Message, R extends Message> CompletionStage<HttpResponse> serve(
             Method.Streaming<Q, R> method, HttpRequest request, JsonHeaders headers) {
-        var called = method.descriptor();
-        if (called.isClientStreaming()) {
+        if (method.descriptor().isClientStreaming()) {
             // Over HTTP/1 pekko-http ends a connection whose request is answered before its end.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
                     ? request.entity().getDataBytes()
@@ -36,42 +33,27 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
             return lines(method, bodies.messages(body, method.requests()), request, headers);
         }
         return bodies.whole(request)
-                .thenCompose(body -> {
-                    var message = Source.single(bodies.message(body, method.requests()));
-                    return called.isServerStreaming()
-                            ? lines(method, message, request, headers)
-                            : one(method, message, request, headers);
-                })
+                .thenCompose(
+                        body -> lines(method, Source.single(bodies.message(body, method.requests())), request, headers))
                 .exceptionally(
                         failure -> JsonResponses.failed(RpcFailure.of(failure).status(), headers.trailers()));
     }
 
     private <Q extends Message, R extends Message> CompletionStage<HttpResponse> lines(
             Method.Streaming<Q, R> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
-        return begin(answers(method, messages, headers.caller(), JsonWriter::result), request)
-                .handle((begun, failure) -> {
-                    if (failure != null)
-                        return JsonResponses.failedStream(RpcFailure.of(failure).status());
-                    if (begun.first().isEmpty()) return JsonResponses.nothing();
-                    return JsonResponses.ok(Source.from(begun.first()).concat(withError(begun.second())));
-                });
+        return begin(results(method, messages, headers.caller()), request).handle((begun, failure) -> {
+            if (failure != null)
+                return JsonResponses.failedStream(RpcFailure.of(failure).status());
+            if (begun.first().isEmpty()) return JsonResponses.nothing();
+            return JsonResponses.ok(Source.from(begun.first()).concat(withError(begun.second())));
+        });
     }
 
-    /** The one answer of a call that may wait for long. */
-    private <Q extends Message, R extends Message> CompletionStage<HttpResponse> one(
-            Method.Streaming<Q, R> method, Source<Q, NotUsed> message, HttpRequest request, JsonHeaders headers) {
-        return begin(answers(method, message, headers.caller(), JsonWriter::message), request)
-                .thenApply(begun -> {
-                    if (begun.first().isEmpty()) throw new RpcFailure(GrpcStatus.internal("no answer"));
-                    return JsonResponses.ok(begun.first().getFirst().toArrayUnsafe(), headers.trailers());
-                });
-    }
-
-    private <Q extends Message, R extends Message> Source<ByteString, NotUsed> answers(
-            Method.Streaming<Q, R> method, Source<Q, NotUsed> messages, Caller caller, Function<R, byte[]> json) {
+    private <Q extends Message, R extends Message> Source<ByteString, NotUsed> results(
+            Method.Streaming<Q, R> method, Source<Q, NotUsed> messages, Caller caller) {
         try {
             return chain.serve(method, messages, caller)
-                    .map(message -> ByteString.fromArrayUnsafe(json.apply(message)));
+                    .map(message -> ByteString.fromArrayUnsafe(JsonWriter.result(message)));
         } catch (RpcFailure failure) {
             return Source.failed(failure);
         }
@@ -105,6 +87,6 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
             Method.Streaming<Q, R> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.requests());
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
-        return withError(answers(method, wanted, caller, JsonWriter::result));
+        return withError(results(method, wanted, caller));
     }
 }

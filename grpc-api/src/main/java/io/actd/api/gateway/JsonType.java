@@ -1,9 +1,9 @@
 package io.actd.api.gateway;
 
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +13,15 @@ final class JsonType {
     private static final Map<Descriptor, JsonType> KNOWN = new ConcurrentHashMap<>();
 
     private final Map<String, FieldDescriptor> byName = new HashMap<>();
-    private final List<FieldDescriptor> fields;
+    private final Descriptor message;
+    private final SerializedString[] names;
 
     private JsonType(Descriptor message) {
-        this.fields = message.getFields();
+        var fields = message.getFields();
+        this.message = message;
+        this.names = fields.stream()
+                .map(field -> new SerializedString(field.getName()))
+                .toArray(SerializedString[]::new);
         if (fields.size() > Long.SIZE)
             throw new IllegalArgumentException(message.getFullName() + " has too many fields");
         for (var field : fields) {
@@ -35,7 +40,12 @@ final class JsonType {
         return byName.get(name);
     }
 
-    List<FieldDescriptor> fields() {
-        return fields;
+    @Nullable
+    FieldDescriptor field(int number) {
+        return message.findFieldByNumber(number);
+    }
+
+    SerializedString name(FieldDescriptor field) {
+        return names[field.getIndex()];
     }
 }

@@ -4,14 +4,15 @@ import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.actd.api.call.GrpcStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Base64;
 
 /** Writes messages as JSON: names as in the {@code .proto}, defaults left out (spec wire.md §8.2). */
 final class JsonWriter {
@@ -75,38 +76,58 @@ final class JsonWriter {
         return bytes.toByteArray();
     }
 
+    /** Translates the encoding of a message, which has no defaults either. That is much faster than asking a message for each field. */
     static void write(Message message, JsonGenerator out) throws IOException {
+        writeFields(
+                JsonType.of(message.getDescriptorForType()), CodedInputStream.newInstance(message.toByteArray()), out);
+    }
+
+    private static void writeFields(JsonType type, CodedInputStream in, JsonGenerator out) throws IOException {
         out.writeStartObject();
-        for (var field : JsonType.of(message.getDescriptorForType()).fields()) {
-            if (field.isRepeated()) {
-                int count = message.getRepeatedFieldCount(field);
-                if (count == 0) continue;
-                out.writeArrayFieldStart(field.getName());
-                for (int i = 0; i < count; i++) write(field, message.getRepeatedField(field, i), out);
-                out.writeEndArray();
-            } else if (message.hasField(field)) {
-                out.writeFieldName(field.getName());
-                write(field, message.getField(field), out);
+        for (int tag = in.readTag(); tag != 0; tag = in.getLastTag()) {
+            var field = type.field(WireFormat.getTagFieldNumber(tag));
+            if (field == null) {
+                in.skipField(tag);
+                in.readTag();
+                continue;
             }
+            out.writeFieldName(type.name(field));
+            if (field.isRepeated()) out.writeStartArray();
+            do writeValue(field, in, out);
+            while (in.readTag() == tag);
+            if (field.isRepeated()) out.writeEndArray();
         }
         out.writeEndObject();
     }
 
-    private static void write(FieldDescriptor field, Object value, JsonGenerator out) throws IOException {
+    private static void writeValue(FieldDescriptor field, CodedInputStream in, JsonGenerator out) throws IOException {
+        if (field.isPackable()) throw unused(field);
         switch (field.getType()) {
-            case MESSAGE -> write((Message) value, out);
-            case BYTES -> out.writeBinary(((ByteString) value).toByteArray());
-            case INT64 -> out.writeString(Long.toString((Long) value));
-            case UINT64 -> out.writeString(Long.toUnsignedString((Long) value));
-            case UINT32 -> out.writeNumber(Integer.toUnsignedLong((Integer) value));
-            case BOOL -> out.writeBoolean((Boolean) value);
-            case STRING -> out.writeString((String) value);
+            case MESSAGE -> {
+                int outer = in.pushLimit(in.readRawVarint32());
+                writeFields(JsonType.of(field.getMessageType()), in, out);
+                in.popLimit(outer);
+            }
+            case BYTES -> {
+                var text = Base64.getEncoder().encode(in.readByteArray());
+                out.writeRawUTF8String(text, 0, text.length);
+            }
+            case INT64 -> out.writeString(Long.toString(in.readInt64()));
+            case UINT64 -> out.writeString(Long.toUnsignedString(in.readUInt64()));
+            case UINT32 -> out.writeNumber(Integer.toUnsignedLong(in.readUInt32()));
+            case BOOL -> out.writeBoolean(in.readBool());
+            case STRING -> out.writeString(in.readString());
             case ENUM -> {
-                var known = (EnumValueDescriptor) value;
-                if (known.getIndex() < 0) out.writeNumber(known.getNumber());
+                int number = in.readEnum();
+                var known = field.getEnumType().findValueByNumber(number);
+                if (known == null) out.writeNumber(number);
                 else out.writeString(known.getName());
             }
-            default -> throw new IllegalStateException(field.getFullName() + " is of a kind etcd does not use");
+            default -> throw unused(field);
         }
+    }
+
+    private static IllegalStateException unused(FieldDescriptor field) {
+        return new IllegalStateException(field.getFullName() + " is of a kind that no answer of etcd has");
     }
 }

@@ -1,20 +1,18 @@
 package io.actd.api.http;
 
-import java.util.List;
+import java.util.Arrays;
 import java.util.Set;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.scaladsl.model.HttpHeader;
+import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
+import scala.collection.immutable.List;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Access to the HTTP side: the host names it answers to, and the origins that may read its answers (spec OP-77, OP-78). */
 final class AccessRules {
     private static final String ANY = "*";
-    private static final String ALLOWED = "Access-Control-Allow-Origin";
-    private static final HttpHeader EVERYBODY = RawHeader.create(ALLOWED, ANY);
-    private static final List<HttpHeader> CORS = List.of(
-            RawHeader.create("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
-            RawHeader.create("Access-Control-Allow-Headers", "accept, content-type, authorization"));
+    private static final List<HttpHeader> FOR_EVERYBODY = cors(ANY);
 
     private final Set<String> origins;
     private final Set<String> hosts;
@@ -44,10 +42,22 @@ final class AccessRules {
 
     /** Adds the CORS headers for allowed origins. Other origins get an answer, too, but browsers do not let them read it. */
     HttpResponse withCors(HttpRequest request, HttpResponse response) {
-        if (origins.contains(ANY)) return response.addHeaders(CORS).addHeader(EVERYBODY);
-        var origin = request.getHeader("Origin").map(HttpHeader::value).orElse("");
-        return origins.contains(origin)
-                ? response.addHeaders(CORS).addHeader(RawHeader.create(ALLOWED, origin))
-                : response;
+        if (origins.contains(ANY)) return with(FOR_EVERYBODY, response);
+        var origin = request.getHeader("Origin").map(header -> header.value()).orElse("");
+        return origins.contains(origin) ? with(cors(origin), response) : response;
+    }
+
+    private static List<HttpHeader> cors(String origin) {
+        var headers = Arrays.<HttpHeader>asList(
+                new RawHeader("Access-Control-Allow-Origin", origin),
+                new RawHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
+                new RawHeader("Access-Control-Allow-Headers", "accept, content-type, authorization"));
+        return CollectionConverters.asScala(headers).toList();
+    }
+
+    /** Java's {@code addHeaders} would copy all headers several times. */
+    private static HttpResponse with(List<HttpHeader> cors, HttpResponse response) {
+        var own = (org.apache.pekko.http.scaladsl.model.HttpResponse) response;
+        return own.withHeaders(cors.prependedAll(own.headers()));
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.api.http2;
 
+import io.actd.api.call.Pending;
 import io.actd.api.rpc.Answers;
 import org.apache.pekko.http.scaladsl.model.ContentTypes;
 import org.apache.pekko.http.scaladsl.model.DateTime;
@@ -14,6 +15,9 @@ final class Exchange {
     private final Exchanges all;
     private final RequestHead head;
     private final RequestBody request;
+    /** Null unless the handler works on the request. */
+    private @Nullable Pending<?> pending;
+
     /** Null before the response has begun and after it has ended. */
     private @Nullable ResponseBody response;
 
@@ -69,7 +73,12 @@ final class Exchange {
         }
     }
 
+    void await(Pending<?> answer) {
+        pending = answer;
+    }
+
     void respond(HttpResponse answer) {
+        pending = null;
         boolean empty = head.wantsNoBody() || answer.entity().isKnownEmpty();
         if (!closed && !all.hasMemoryForHeaders()) reset(ErrorCode.INTERNAL_ERROR);
         if (closed || empty) Exchanges.cancel(answer, all.materializer());
@@ -168,5 +177,6 @@ final class Exchange {
         response = null;
         all.free((long) head.bytes() + heldBytes);
         all.remove(this);
+        if (pending != null) pending.abandon();
     }
 }

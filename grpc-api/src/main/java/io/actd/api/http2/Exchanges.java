@@ -1,5 +1,6 @@
 package io.actd.api.http2;
 
+import io.actd.api.call.Pending;
 import io.actd.api.limit.ClientLimits.Limit;
 import io.actd.api.rpc.Answers;
 import java.util.ArrayDeque;
@@ -137,6 +138,7 @@ final class Exchanges {
 
     private void awaitAnswer(Exchange exchange, CompletionStage<?> response) {
         unanswered++;
+        if (response instanceof Pending<?> pending) exchange.await(pending);
         response.thenAccept(later -> answered(new Answer(exchange, (HttpResponse) later)));
     }
 
@@ -154,7 +156,7 @@ final class Exchanges {
             unanswered--;
             answer.to.respond(answer.response);
         }
-        flush();
+        connection.flush();
     }
 
     void widenConnection(int bytes) {
@@ -260,7 +262,10 @@ final class Exchanges {
         return connection.subFusingMaterializer();
     }
 
+    /** Waits for the connection's next turn, so that the parts of many streamed responses need one write. */
     void flush() {
-        connection.flush();
+        if (writer.length() >= GATHERED_BYTES) connection.flush();
+        else if (!answersAnnounced.getAndSet(true))
+            materializer().executionContext().execute(() -> onAnswers.invoke(Done.getInstance()));
     }
 }

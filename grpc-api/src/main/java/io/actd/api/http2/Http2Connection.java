@@ -73,7 +73,7 @@ public final class Http2Connection
     private final FlowShape<SslTlsInbound, SslTlsOutbound> shape = FlowShape.of(in, out);
     private final Http2Settings settings;
 
-    /** The stage needs pekko-http's attributes with the client's address and the TLS session. */
+    /** The stage needs pekko-http's attributes with the client's address and, with TLS, the session. */
     public Http2Connection(Http2Settings settings) {
         this.settings = settings;
     }
@@ -96,12 +96,11 @@ public final class Http2Connection
                 .address();
         var session = attributes
                 .getAttribute(HttpAttributes.TLSSessionInfo.class)
-                .orElseThrow()
-                .session();
+                .map(tls -> SslSessionInfo.create(tls.session()));
         var blank = HttpRequest.create()
                 .withProtocol(HTTP_2)
-                .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client))
-                .addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
+                .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client));
+        if (session.isPresent()) blank = blank.addAttribute(AttributeKeys.sslSession, session.get());
         var logic = new Logic(client, blank);
         return new Tuple2<>(logic, logic);
     }

@@ -8,6 +8,7 @@ import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.LongAnswer;
 import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
+import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.api.limit.ClientLimits;
@@ -39,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  * stream, a timer or a hand-off of our own. A body in pieces is collected first, up to the limit.
  */
 public final class GrpcCalls {
-    private static final GrpcStatus CLIENT_LEFT = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
-
     private final MethodTable methods;
     private final CallChain chain;
     private final int maxBytes;
@@ -80,7 +79,7 @@ public final class GrpcCalls {
     /**
      * The answer of a unary call: the very future that the connection waits for. It never fails.
      */
-    private static final class Response extends CompletableFuture<HttpResponse> implements Answer {
+    private static final class Response extends Pending<HttpResponse> implements Answer {
         private final Memory.Share replies;
 
         private Response(Memory.Share replies) {
@@ -195,7 +194,7 @@ public final class GrpcCalls {
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                .mapError(Throwable.class, e -> new RpcFailure(CLIENT_LEFT))
+                .mapError(Throwable.class, e -> new RpcFailure(GrpcStatus.CLIENT_LEFT))
                 .via(new FrameGate(encoding, maxBytes, maxMessages, bodies));
     }
 

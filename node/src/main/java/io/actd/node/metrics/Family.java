@@ -1,7 +1,9 @@
 package io.actd.node.metrics;
 
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** Instruments of one name, told apart by labels. Ask for an instrument once and keep it. */
@@ -15,7 +17,7 @@ public final class Family<I> {
     private final String type;
     private final String[] labelNames;
     private final Supplier<? extends I> factory;
-    private final ConcurrentNavigableMap<String, I> members = new ConcurrentSkipListMap<>();
+    private final Map<List<String>, I> members = new ConcurrentHashMap<>();
 
     Family(String name, String help, String type, Supplier<? extends I> factory, String... labelNames) {
         this.name = name;
@@ -28,23 +30,24 @@ public final class Family<I> {
     /** The instrument with these label values; it exists from the first call on. Beyond the limits, it is not shown. */
     public I with(String... labelValues) {
         if (labelValues.length != labelNames.length) throw new IllegalArgumentException(name + " label count");
-        var labels = labels(labelValues);
+        var labels = List.of(labelValues);
         var known = members.get(labels);
         if (known != null) return known;
-        if (labels.length() > MOST_LABEL_CHARS || members.size() >= MOST_INSTRUMENTS) return factory.get();
+        if (labels(labels).length() > MOST_LABEL_CHARS || members.size() >= MOST_INSTRUMENTS) return factory.get();
         return members.computeIfAbsent(labels, any -> factory.get());
     }
 
     /** Forgets the instrument with these label values. */
     void remove(String... labelValues) {
-        members.remove(labels(labelValues));
+        members.remove(List.of(labelValues));
     }
 
-    private String labels(String[] values) {
+    private String labels(List<String> values) {
         var out = new StringBuilder();
-        for (var i = 0; i < values.length; i++) {
+        for (var i = 0; i < values.size(); i++) {
             if (i > 0) out.append(',');
-            var escaped = values[i].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+            var escaped =
+                    values.get(i).replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
             out.append(labelNames[i]).append("=\"").append(escaped).append('"');
         }
         return out.toString();
@@ -58,6 +61,8 @@ public final class Family<I> {
         if (members.isEmpty()) return;
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');
         out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-        members.forEach((labels, instrument) -> ((Instrument) instrument).write(out, name, labels));
+        var sorted = new TreeMap<String, I>();
+        members.forEach((values, instrument) -> sorted.put(labels(values), instrument));
+        sorted.forEach((labels, instrument) -> ((Instrument) instrument).write(out, name, labels));
     }
 }

@@ -62,7 +62,9 @@ public final class Rehearsal {
                     if (i % 2 == 0) brief.watch("json", "jsoo");
                     brief.ask(Requests.RANGE, Rehearsal::range, 1, 1);
                 }
-                trained.fetch(i % 2 == 0 ? "/v3/kv/put" : "/v3/kv/range", "{\"key\":\"anNvbg==\"}");
+            }
+            for (int i = 0; i < MANY / 4; i++) {
+                trained.fetch(i < MANY / 8 ? "/v3/kv/put" : "/v3/kv/range", "{\"key\":\"anNvbg==\"}");
             }
             trained.fetch("/v3/lock/lock", "{\"name\":\"bG9jaw==\"}");
             trained.fetch("/health", "");

@@ -1,0 +1,8 @@
+/**
+ * HTTP/1 for the client port (ADR 12). One stage serves the short calls of the JSON gateway. At the first other request or response,
+ * it gives the connection to pekko-http's server. So pekko-http judges all unusual and malformed input.
+ */
+@NullMarked
+package io.actd.api.http1;
+
+import org.jspecify.annotations.NullMarked;

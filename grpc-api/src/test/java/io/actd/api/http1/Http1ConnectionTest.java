@@ -1,0 +1,177 @@
+package io.actd.api.http1;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.api.Calls;
+import io.actd.api.LiveServer;
+import io.actd.environment.Memory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client can not tell whether the stage or pekko-http's server answers it. */
+@Timeout(60)
+class Http1ConnectionTest {
+    private static final String KEY = "{\"key\":\"YQ==\"}";
+    private static final String PUT = post("kv/put", KEY, "");
+    private static final String OK = "HTTP/1.1 200 OK";
+
+    private static LiveServer server;
+
+    private Socket socket;
+    private BufferedReader in;
+    private long revisionBefore;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        server = LiveServer.start(dir);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        server.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        socket = new Socket("127.0.0.1", server.port());
+        socket.setSoTimeout(30_000);
+        socket.setTcpNoDelay(true);
+        in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+        revisionBefore = server.member().state().store().revision();
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        socket.close();
+    }
+
+    private long writes() {
+        return server.member().state().store().revision() - revisionBefore;
+    }
+
+    private static String post(String path, String body, String headers) {
+        return "POST /v3/" + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length() + "\r\n" + headers
+                + "\r\n" + body;
+    }
+
+    private void send(String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** The lines of the head without the time, and the body if the head says its length. */
+    private List<String> response() throws IOException {
+        var lines = new ArrayList<String>();
+        int length = 0;
+        for (var line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
+            lines.add(line.replaceAll("^Date: .* GMT", "Date"));
+            if (line.startsWith("Content-Length: ")) length = Integer.parseInt(line.split(" ")[1]);
+        }
+        var body = new StringBuilder();
+        while (body.length() < length) body.append((char) in.read());
+        lines.add(body.toString());
+        return lines;
+    }
+
+    private List<String> ask(String request) throws IOException {
+        send(request);
+        return response();
+    }
+
+    @Test
+    void answers_areTheSame_beforeAndAfterAnError() throws IOException {
+        ask(PUT);
+        var before = ask(post("kv/range", KEY, ""));
+        assertEquals(OK, before.getFirst());
+        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/range", "{}", "")).getFirst());
+        assertEquals(before, ask(post("kv/range", KEY, "")));
+    }
+
+    @Test
+    void writeWithAStreamedAnswer_isCarriedOutOnce() throws IOException {
+        assertTrue(ask(post("kv/put", KEY, "TE: trailers\r\n")).contains("Transfer-Encoding: chunked"));
+        assertEquals(1, writes());
+    }
+
+    @Test
+    void changedHeader_isSeen() throws IOException {
+        assertEquals(OK, ask(post("kv/put", KEY, "Grpc-Timeout: 9M\r\n")).getFirst());
+        assertTrue(ask(post("kv/put", KEY, "Grpc-Timeout: 9X\r\n")).getLast().contains("invalid grpc-timeout"));
+    }
+
+    @Test
+    void requestsWithoutWaiting_areAnsweredInOrder() throws IOException {
+        for (int i = 0; i < 50; i++) send(PUT);
+        for (int i = 1; i <= 50; i++)
+            assertTrue(response().getLast().contains("\"revision\":\"" + (revisionBefore + i) + "\""));
+    }
+
+    @Test
+    void requestInTwoPieces_isAnswered_whereverItIsCut() throws IOException {
+        for (int cut = PUT.length() - 1; cut > 0; cut--) {
+            send(PUT.substring(0, cut));
+            new Calls(server).get("a"); // meanwhile the server reads the first piece
+            assertEquals(OK, ask(PUT.substring(cut)).getFirst());
+        }
+        assertEquals(PUT.length() - 1, writes());
+    }
+
+    @Test
+    void slowBody_countsAsHeldMemory_andIsAnswered() throws Exception {
+        send(PUT.substring(0, PUT.length() - 1));
+        LiveServer.await(
+                "counted",
+                () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() > 0);
+        assertEquals(OK, ask("}").getFirst());
+    }
+
+    @Test
+    void clientAsksToClose_theConnectionEnds() throws IOException {
+        assertEquals(OK, ask(post("kv/put", KEY, "Connection: close\r\n")).getFirst());
+        assertEquals(-1, in.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 1", "Transfer-Encoding: chunked", "Host: b"})
+    void contradictingHeaders_areRefused(String header) throws IOException {
+        assertEquals(
+                "HTTP/1.1 400 Bad Request",
+                ask(post("kv/put", KEY, header + "\r\n")).getFirst());
+        assertEquals(0, writes());
+    }
+
+    @Test
+    void clientLeavesWhileItWaitsForALock_theKeyGoes() throws Exception { // spec LK-8
+        var lock = post("lock/lock", "{\"name\":\"bA==\"}", "");
+        ask(lock);
+        send(lock);
+        LiveServer.await("in line", () -> writes() == 2);
+        socket.close();
+        LiveServer.await("the key goes", () -> writes() == 3);
+    }
+
+    @Test
+    void usualHead_isAShortCall_withAnyShortBody() {
+        var call = ShortCall.parse(PUT.getBytes(StandardCharsets.UTF_8), false, HttpRequest.create());
+        var longer = post("kv/put", " ".repeat(1000), "").getBytes(StandardCharsets.UTF_8);
+        assertEquals(new ShortCall.Body(longer.length - 1000, longer.length), call.body(longer));
+        assertNull(call.body(post("kv/put", " ".repeat(ShortCall.MAX_BYTES), "").getBytes(StandardCharsets.UTF_8)));
+    }
+}
