@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     static final Duration FLUSH_INTERVAL = Duration.ofMillis(100);
-    static final long FLUSH_BYTES = 16 << 20;
+
+    /** Small enough that the rows are gone before the garbage collector moves them to the old generation. */
+    static final long FLUSH_BYTES = 1 << 20;
 
     /** Entries applied before their answers are sent, so that the first clients of a large batch wait less. */
     private static final int ANSWER_EVERY = 64;
@@ -280,6 +282,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         flushUnderWay = false;
         unflushed.hold(state.bufferedBytes());
         parts.owner().tell(new StoreDurable(flushed.mark()));
+        if (unflushed.heldBytes() > FLUSH_BYTES) flush();
         applyPaused();
     }
 

@@ -19,7 +19,7 @@ import java.util.List;
  * @param electionTimeout a multiple of {@code heartbeat}
  * @param headStart make the first election timeout short if there is no member to wait for (spec operations.md §2.1)
  * @param snapshotCount applied entries between two snapshot marks
- * @param catchupEntries entries kept in memory for slow followers
+ * @param catchupEntries entries kept for slow followers
  * @param quotaBytes effective space quota, 0 or less: none
  * @param diskReserveBytes free space of the disks of store and log below which this member raises NOSPACE; 0: none
  * @param maxRequestBytes largest replicated command

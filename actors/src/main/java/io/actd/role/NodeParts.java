@@ -37,7 +37,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param headStart shorten the first election timeout if there is no leader to wait for
  * @param requestTimeout T (spec OP-61)
  * @param snapshotCount applied entries between two snapshot marks in the log
- * @param catchupEntries entries kept in memory behind a mark
+ * @param catchupEntries entries kept behind a mark
  */
 public record NodeParts(
         RaftConfig raft,

@@ -30,7 +30,7 @@ public final class Memory {
         /** Messages to other members that have not left this process. */
         PEERS(5, 128),
         /** Rows that are applied and not yet durable in the store. */
-        STORE(12, 128),
+        STORE(12, 32),
         /** Answers to clients on their way to the socket. */
         REPLIES(12, 512),
         /** Events that wait for slow watchers. */

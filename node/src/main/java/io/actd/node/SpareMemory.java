@@ -9,7 +9,7 @@ import java.time.Duration;
  * more memory for old objects until the limit of the heap, however many of them are garbage.
  *
  * <p>A collection stops the member, for some 50 ms and a millisecond for each MiB that lives. So this class waits for a quiet
- * moment. A member that is never quiet spends at most half a percent of its time on collections. Large heaps are left to
+ * moment. A member that is never quiet usually spends at most half a percent of its time on collections. Large heaps are left to
  * the JVM.
  */
 final class SpareMemory {
@@ -20,6 +20,11 @@ final class SpareMemory {
 
     /** Time between two collections of a busy member, as a multiple of the time that the first one took. */
     private static final int WORK_PER_PAUSE = 200;
+
+    /** Large values leave hundreds of MiB of garbage each second. Then collections may take a twentieth of the time. */
+    private static final long FLOOD_BYTES = 256 * MIB;
+
+    private static final int WORK_PER_PAUSE_IN_A_FLOOD = 20;
 
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
@@ -48,9 +53,9 @@ final class SpareMemory {
                 return;
             }
             boolean quiet = processorTime().minus(before).compareTo(QUIET) <= 0;
-            boolean rested = System.nanoTime() - collected >= pause * WORK_PER_PAUSE;
+            long pausesAgo = (System.nanoTime() - collected) / Math.max(1, pause);
             long living = old.getCollectionUsage().getUsed();
-            if (isWorthIt(living, old.getUsage().getUsed() - living, quiet, rested)) {
+            if (isWorthIt(living, old.getUsage().getUsed() - living, quiet, pausesAgo)) {
                 long start = System.nanoTime();
                 System.gc();
                 collected = System.nanoTime();
@@ -67,10 +72,12 @@ final class SpareMemory {
     /**
      * @param livingBytes after the last collection, 0 before the first
      * @param newBytes that came since then, most of them garbage
-     * @param rested whether the last collection is long enough ago for a busy member
+     * @param pausesAgo the time since the last collection, as a multiple of the time that it took
      */
-    static boolean isWorthIt(long livingBytes, long newBytes, boolean quiet, boolean rested) {
-        return livingBytes <= MOST_LIVING_BYTES
-                && (quiet ? newBytes >= WORTH_A_QUIET_MOMENT_BYTES : rested && newBytes >= WORTH_A_PAUSE_BYTES);
+    static boolean isWorthIt(long livingBytes, long newBytes, boolean quiet, long pausesAgo) {
+        if (livingBytes > MOST_LIVING_BYTES) return false;
+        if (quiet) return newBytes >= WORTH_A_QUIET_MOMENT_BYTES;
+        return newBytes >= WORTH_A_PAUSE_BYTES
+                && pausesAgo >= (newBytes >= FLOOD_BYTES ? WORK_PER_PAUSE_IN_A_FLOOD : WORK_PER_PAUSE);
     }
 }

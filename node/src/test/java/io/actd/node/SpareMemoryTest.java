@@ -10,23 +10,29 @@ class SpareMemoryTest {
 
     @Test
     void little_waitsForAQuietMoment() {
-        assertTrue(SpareMemory.isWorthIt(30 * MIB, 14 * MIB, true, false));
-        assertFalse(SpareMemory.isWorthIt(30 * MIB, 14 * MIB, false, true));
+        assertTrue(SpareMemory.isWorthIt(30 * MIB, 14 * MIB, true, 1));
+        assertFalse(SpareMemory.isWorthIt(30 * MIB, 14 * MIB, false, 200));
     }
 
     @Test
     void busyMember_isStoppedRarely() {
-        assertTrue(SpareMemory.isWorthIt(30 * MIB, 30 * MIB, false, true));
-        assertFalse(SpareMemory.isWorthIt(30 * MIB, 300 * MIB, false, false));
+        assertTrue(SpareMemory.isWorthIt(30 * MIB, 30 * MIB, false, 200));
+        assertFalse(SpareMemory.isWorthIt(30 * MIB, 300 * MIB, false, 1));
+    }
+
+    @Test
+    void floodOfGarbage_isCollectedSooner() {
+        assertTrue(SpareMemory.isWorthIt(30 * MIB, 300 * MIB, false, 20));
+        assertFalse(SpareMemory.isWorthIt(30 * MIB, 30 * MIB, false, 20));
     }
 
     @Test
     void nearlyNothing_isLeft() {
-        assertFalse(SpareMemory.isWorthIt(30 * MIB, MIB, true, true));
+        assertFalse(SpareMemory.isWorthIt(30 * MIB, MIB, true, 200));
     }
 
     @Test
     void muchThatLives_isNotStoppedFor() {
-        assertFalse(SpareMemory.isWorthIt(1000 * MIB, 900 * MIB, true, true));
+        assertFalse(SpareMemory.isWorthIt(1000 * MIB, 900 * MIB, true, 200));
     }
 }

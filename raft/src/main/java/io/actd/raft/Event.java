@@ -52,8 +52,8 @@ public sealed interface Event {
 
     /**
      * The store is durable up to this applied mark, so older entries may be dropped from memory. The last
-     * {@code keepEntries} of them are kept. A leader also keeps the entries needed by peers that answer or are being
-     * sent the store. Of all these only the newest {@code keepBytes} are kept.
+     * {@code keepEntries} of them are kept, up to 256 KiB. A leader also keeps the entries needed by peers that answer or
+     * are being sent the store. Of all these only the newest {@code keepBytes} are kept.
      */
     record Compact(SnapshotMark mark, long keepEntries, long keepBytes) implements Event {}
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * what is durable: a message that promises something waits for the write of that, any other message leaves at once.
  */
 final class MemberState {
+    /** Of applied entries that no peer is known to need. Keeping more costs the garbage collector more than reading them from disk. */
+    private static final long SPARE_BYTES = 256 << 10;
+
     private final RaftConfig config;
     private final RandomGenerator random;
     private final RaftLog log;
@@ -219,7 +222,8 @@ final class MemberState {
         long markIndex = compact.mark().index();
         Invariant.check(markIndex <= handedOutIndex, "compact-only-applied", markIndex, handedOutIndex);
         if (markIndex > log.start().index()) {
-            long wanted = Math.min(markIndex - compact.keepEntries(), neededFromIndex);
+            long spare = Math.max(markIndex - compact.keepEntries(), log.startOfLast(SPARE_BYTES, markIndex));
+            long wanted = Math.min(spare, neededFromIndex);
             log.compactTo(Math.max(wanted, log.startOfLast(compact.keepBytes(), markIndex)));
         }
     }

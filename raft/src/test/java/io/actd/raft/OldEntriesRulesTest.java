@@ -43,6 +43,17 @@ class OldEntriesRulesTest {
     }
 
     @Test
+    void largeEntries_stayInMemory_onlyWhileAPeerNeedsThem() {
+        var large = "x".repeat(200_000);
+        var solo = Solo.leader().propose(large, large, large);
+        var compact = new Event.Compact(new SnapshotMark(4, 1, Solo.THREE), 100, Long.MAX_VALUE);
+        solo.receive(solo.holds(2, 4)).receive(solo.holds(3, 1)).on(compact);
+        assertEquals(3, solo.raft.logBytes() / large.length());
+        solo.receive(solo.holds(3, 4)).on(compact);
+        assertEquals(1, solo.raft.logBytes() / large.length());
+    }
+
+    @Test
     void whatIsNotDurableInTheStore_staysInMemory_howeverLarge() {
         var solo = Solo.leader().propose("t1", "t1", "t1");
         solo.receive(solo.holds(2, 4));
