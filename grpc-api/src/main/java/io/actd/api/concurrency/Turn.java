@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * One caller in the line of a name, until its key is the oldest.
  *
  * <p>It waits for one key only, the youngest of those older than its own (spec LK-5): so a release wakes one caller, however many
- * wait. The key of a caller that leaves or fails is deleted.
+ * wait. The key of a waiting caller that leaves or fails is deleted (spec LK-8). A key that was the oldest at once stays: the
+ * client may have repeated its call, and hold the lock through that key.
  */
 final class Turn {
     /**
@@ -46,9 +47,9 @@ final class Turn {
     private final ByteString name;
     private volatile String user = "";
     // Guarded by this.
-    private @Nullable Place place;
+    private @Nullable Place waiting;
     private @Nullable Deletion older;
-    private boolean over;
+    private volatile boolean over;
 
     private Turn(Lines lines, ByteString name) {
         this.lines = lines;
@@ -65,6 +66,7 @@ final class Turn {
     static CompletionStage<Won> await(Lines lines, ByteString name, long lease, @Nullable ByteString value, Call call) {
         var turn = new Turn(lines, name);
         call.mayWait(turn::leave);
+        if (turn.over) return CompletableFuture.failedStage(Lines.failure("context canceled"));
         return turn.come(lease, value, call.caller());
     }
 
@@ -102,7 +104,7 @@ final class Turn {
                         .setKey(all.key())
                         .setRangeEnd(all.end())
                         .setCountOnly(true)));
-        return lines.txn(txn, caller).thenApply(response -> entered(placeOf(key, lease, response)));
+        return lines.txn(txn, caller).thenApply(response -> placeOf(key, lease, response));
     }
 
     private static RequestOp range(RangeRequest.Builder range) {
@@ -114,12 +116,6 @@ final class Turn {
         if (response.getSucceeded()) return new Place(key, header.getRevision(), lease, header, null);
         var pair = response.getResponses(0).getResponseRange().getKvs(0);
         return new Place(key, pair.getCreateRevision(), lease, header, pair.getValue());
-    }
-
-    private synchronized Place entered(Place mine) {
-        place = mine;
-        if (over) giveUp(); // left meanwhile
-        return mine;
     }
 
     private CompletionStage<Place> proclaim(Place mine, ByteString value, Caller caller) {
@@ -134,7 +130,7 @@ final class Turn {
     private CompletionStage<Won> waitForOlder(Place mine, boolean waited) {
         var before = olderIn(Lines.all(name), mine);
         if (before != null) {
-            return deletion(before, () -> olderIn(KeyRange.of(before, ByteString.EMPTY), mine) != null)
+            return deletion(mine, before, () -> olderIn(KeyRange.of(before, ByteString.EMPTY), mine) != null)
                     .over()
                     .thenComposeAsync(
                             deleted -> waitForOlder(mine, true), lines.member().blockingExecutor());
@@ -154,8 +150,12 @@ final class Turn {
         return lines.member().state().store().createdLast(range, mine.createRevision());
     }
 
-    private synchronized Deletion deletion(ByteString key, BooleanSupplier isThere) {
-        if (over) throw Lines.failure("context canceled");
+    private synchronized Deletion deletion(Place mine, ByteString key, BooleanSupplier isThere) {
+        if (over) {
+            lines.giveUp(mine.key(), mine.createRevision(), user);
+            throw Lines.failure("context canceled");
+        }
+        waiting = mine;
         older = new Deletion(lines.member().watchHub(), key, isThere);
         return older;
     }
@@ -163,12 +163,6 @@ final class Turn {
     private synchronized void leave() {
         over = true;
         if (older != null) older.close();
-        giveUp();
-    }
-
-    /** A key of an earlier call stays, unless this call has seen it wait: the earlier call may hold the lock. */
-    private void giveUp() {
-        if (place != null && (place.value() == null || older != null))
-            lines.giveUp(place.key(), place.createRevision(), user);
+        if (waiting != null) lines.giveUp(waiting.key(), waiting.createRevision(), user);
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.api.http1;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -195,7 +196,8 @@ public final class Http1Connection
         @Override
         public void onTimer(Object timer) {
             if (timer == Timer.BODY) handOver(handler);
-            else completeStage();
+            else if (isAvailable(out)) completeStage();
+            else failStage(new IOException("the client does not read"));
         }
 
         /** Any thread. Lets an open call finish within the grace period, and then ends the connection. */
@@ -209,7 +211,7 @@ public final class Http1Connection
             ending = true;
             scheduleOnce(Timer.END, grace);
             if (successor != null) successor.terminate(grace, materializer().executionContext());
-            else if (received.isEmpty()) completeStage();
+            else if (received.isEmpty() && isAvailable(out)) completeStage();
         }
 
         @Override

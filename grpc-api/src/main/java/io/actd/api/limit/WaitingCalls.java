@@ -33,7 +33,10 @@ public final class WaitingCalls {
         if (address == null) return () -> {};
         var client = new InetSocketAddress(address, remote.getPort());
         var calls = byClient.get(client);
-        if (calls == null) return () -> {};
+        if (calls == null) {
+            left.run();
+            return () -> {};
+        }
         calls.add(left);
         if (byClient.get(client) != calls) left.run(); // ended meanwhile
         return () -> calls.remove(left);
