@@ -87,6 +87,11 @@ public final class AsyncStore {
         return hand(requests.compact(revision), Function.identity());
     }
 
+    /** {@link Store#session()}. */
+    public CompletionStage<Session> session() {
+        return session(Session.DEFAULT_LIFE);
+    }
+
     /** {@link Store#session(Duration)}. */
     public CompletionStage<Session> session(Duration life) {
         return hand(Session.open(requests, timer, executor, life), Function.identity());
@@ -94,6 +99,25 @@ public final class AsyncStore {
 
     /** {@link Store#watch(Keys, long, WatchListener)}; completed when the store has accepted the watch. */
     public CompletionStage<Watch> watch(Keys keys, long from, WatchListener listener) {
-        return hand(watches.open(keys, from, false, listener).begun, Function.identity());
+        return begin(watches.open(keys, from, false, listener));
+    }
+
+    /** {@link Store#watch(Keys, WatchListener)}. */
+    public CompletionStage<Watch> watch(Keys keys, WatchListener listener) {
+        return watch(keys, 0, listener);
+    }
+
+    /** {@link Store#watch(String, WatchListener)}. */
+    public CompletionStage<Watch> watch(String key, WatchListener listener) {
+        return watch(Keys.key(key), listener);
+    }
+
+    /** {@link Store#watchWithPrevious}. */
+    public CompletionStage<Watch> watchWithPrevious(Keys keys, long from, WatchListener listener) {
+        return begin(watches.open(keys, from, true, listener));
+    }
+
+    private CompletionStage<Watch> begin(Watcher watcher) {
+        return hand(watcher.begunWithin(settings.timeout()), Function.identity());
     }
 }

@@ -48,6 +48,8 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    static final Duration DEFAULT_LIFE = Duration.ofSeconds(10);
+
     private final Requests requests;
     private final ScheduledExecutorService timer;
     private final Serial callbacks;

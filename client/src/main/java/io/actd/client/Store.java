@@ -3,15 +3,12 @@ package io.actd.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * A client of actd or etcd. Calls block, which suits virtual threads; {@link #async} offers the same calls as stages. All
@@ -179,7 +176,7 @@ public final class Store implements AutoCloseable {
 
     /** A session of ten seconds. */
     public Session session() {
-        return session(Duration.ofSeconds(10));
+        return session(Session.DEFAULT_LIFE);
     }
 
     /**
@@ -216,18 +213,7 @@ public final class Store implements AutoCloseable {
     }
 
     private Watch begin(Watcher watcher) {
-        CompletableFuture<Watch> begun = watcher.begun;
-        try {
-            return begun.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            watcher.close();
-            throw new StoreUnavailableException("no endpoint took the watch in time", "UNAVAILABLE");
-        } catch (ExecutionException e) {
-            throw thrown(e.getCause() == null ? e : e.getCause());
-        } catch (InterruptedException e) {
-            watcher.close();
-            throw interrupted(begun);
-        }
+        return await(watcher.begunWithin(settings.timeout()));
     }
 
     /** Whether {@link #close} was called: no call will succeed any more. */

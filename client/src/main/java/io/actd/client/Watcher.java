@@ -2,10 +2,13 @@ package io.actd.client;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * One watch: the next revision to receive, and the changes that wait for its listener. {@link Watches} guards all fields.
@@ -49,6 +52,22 @@ final class Watcher implements Watch {
         this.before = before;
         this.listener = requireNonNull(listener, "listener");
         this.callbacks = new Serial(executor, () -> watches.caughtUp(this));
+    }
+
+    /** Completed when the store has accepted the watch. If that takes too long, or the result is cancelled, the watch ends. */
+    CompletableFuture<Watch> begunWithin(Duration timeout) {
+        var inTime = begun.copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                                ? new StoreUnavailableException("no endpoint took the watch in time", "UNAVAILABLE")
+                                : failure));
+        inTime.whenCompleteAsync(
+                (watch, failure) -> {
+                    if (failure != null) close();
+                },
+                Thread::startVirtualThread);
+        return inTime;
     }
 
     /** @param complete whether the last revision has all its changes; if not, the next message brings more of them */

@@ -42,6 +42,19 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    void a_watch_that_can_not_begin_ends_with_the_time_out() throws Exception {
+        try (var client =
+                Store.connect(Settings.of("http://127.0.0.1:" + Ports.free()).withTimeout(Duration.ofMillis(100)))) {
+            var watch = client.async().watch(Keys.all(), 5, change -> {}).toCompletableFuture();
+            assertTrue(
+                    assertThrows(Exception.class, () -> watch.get(30, TimeUnit.SECONDS))
+                                    .getCause()
+                            instanceof StoreUnavailableException);
+            assertThrows(StoreUnavailableException.class, () -> client.watch(Keys.all(), 5, change -> {}));
+        }
+    }
+
+    @Test
     void a_host_may_have_an_underscore_but_a_port_must_exist() {
         // A name server may be slow. The JVM remembers its refusal.
         assertThrows(UnknownHostException.class, () -> InetAddress.getByName("no_such_host"));

@@ -7,6 +7,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
+import io.actd.client.StoreException;
 import java.time.Duration;
 
 /** A barrier that makes programs wait until another program removes it. */
@@ -39,13 +40,19 @@ public final class DistributedBarrier {
         store.delete(path);
     }
 
-    /** Waits until there is no barrier; false if it was still there after {@code timeout}. */
+    /** Waits until the barrier is removed, even if it is set again at once; false if it was still there after {@code timeout}. */
     public boolean waitOnBarrier(Duration timeout) throws InterruptedException {
         long deadline = Line.deadline(timeout);
-        while (true) {
-            var barrier = store.get(Op.get(path));
-            if (barrier.items().isEmpty()) return true;
-            if (!line.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline)) return false;
+        long firstSeen = Long.MAX_VALUE;
+        try {
+            while (true) {
+                var barrier = store.get(Op.get(path));
+                firstSeen = Math.min(firstSeen, barrier.revision());
+                if (barrier.items().isEmpty() || barrier.items().getFirst().createRevision() > firstSeen) return true;
+                if (!line.awaitChange(Keys.key(path), barrier.revision() + 1, Change::deleted, deadline)) return false;
+            }
+        } catch (StoreException e) {
+            throw line.reason(e);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.Session;
 import io.actd.client.Store;
+import io.actd.client.StoreException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,8 @@ public final class DistributedDoubleBarrier {
             }
             place = own;
             return true;
+        } catch (StoreException e) {
+            throw line.reason(e);
         } finally {
             if (!begun) own.close();
         }
@@ -77,10 +80,14 @@ public final class DistributedDoubleBarrier {
         place.close();
         place = null;
         var others = Keys.prefix(waiters);
-        while (true) {
-            var left = store.get(Op.get(others).keysOnly().createdBefore(round));
-            if (left.items().isEmpty()) return true;
-            if (!line.awaitChange(others, left.revision() + 1, Change::deleted, deadline)) return false;
+        try {
+            while (true) {
+                var left = store.get(Op.get(others).keysOnly().createdBefore(round));
+                if (left.items().isEmpty()) return true;
+                if (!line.awaitChange(others, left.revision() + 1, Change::deleted, deadline)) return false;
+            }
+        } catch (StoreException e) {
+            throw line.reason(e);
         }
     }
 }

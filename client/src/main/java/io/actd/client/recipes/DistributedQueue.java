@@ -106,23 +106,27 @@ public final class DistributedQueue {
     /** Waits for an item that no program works on; empty if none came in time. */
     public Optional<Item> take(Duration timeout) throws InterruptedException {
         long deadline = Line.deadline(timeout);
-        while (true) {
-            var seen = store.when()
-                    .then(
-                            Op.get(Keys.prefix(claims)).keysOnly(),
-                            Op.get(Keys.prefix(items)).limit(LOOK_AHEAD + claimed()))
-                    .commit();
-            var taken = new HashSet<String>();
-            for (var claim : seen.got(0).items()) taken.add(name(claim, claims));
-            var free = seen.got(1).items().stream()
-                    .filter(item -> !taken.contains(name(item, items)))
-                    .findFirst();
-            if (free.isPresent()) {
-                var item = claim(free.get());
-                if (item.isPresent()) return item;
-            } else if (!line.awaitChange(Keys.prefix(path + "/"), seen.revision() + 1, this::isNews, deadline)) {
-                return Optional.empty();
+        try {
+            while (true) {
+                var seen = store.when()
+                        .then(
+                                Op.get(Keys.prefix(claims)).keysOnly(),
+                                Op.get(Keys.prefix(items)).limit(LOOK_AHEAD + claimed()))
+                        .commit();
+                var taken = new HashSet<String>();
+                for (var claim : seen.got(0).items()) taken.add(name(claim, claims));
+                var free = seen.got(1).items().stream()
+                        .filter(item -> !taken.contains(name(item, items)))
+                        .findFirst();
+                if (free.isPresent()) {
+                    var item = claim(free.get());
+                    if (item.isPresent()) return item;
+                } else if (!line.awaitChange(Keys.prefix(path + "/"), seen.revision() + 1, this::isNews, deadline)) {
+                    return Optional.empty();
+                }
             }
+        } catch (StoreException e) {
+            throw line.reason(e);
         }
     }
 

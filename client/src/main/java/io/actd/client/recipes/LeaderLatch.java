@@ -52,6 +52,11 @@ public final class LeaderLatch implements AutoCloseable {
         return Optional.ofNullable(leadership).map(Hold::stillHeld);
     }
 
+    /** The fencing token of this leadership ({@link Hold#token}); empty if this program does not lead. */
+    public Optional<Long> token() {
+        return Optional.ofNullable(leadership).map(Hold::token);
+    }
+
     /**
      * Returns when this program leads.
      *

@@ -65,7 +65,7 @@ final class Line {
     }
 
     /** Why a call failed: {@link Store} reports an interrupt and an ended lease as other exceptions than a lock does. */
-    private StoreException reason(StoreException failure) throws InterruptedException {
+    StoreException reason(StoreException failure) throws InterruptedException {
         if (Thread.interrupted()) throw new InterruptedException();
         boolean lost = failure instanceof LeaseNotFoundException || !session.isHeld();
         return lost ? new SessionLostException() : failure;
@@ -88,14 +88,18 @@ final class Line {
         boolean reached = false;
         try {
             while (true) {
-                var ahead = store.get(reader.createdBefore(place.token()));
+                var seen = store.when(place.stillHeld())
+                        .then(reader.createdBefore(place.token()))
+                        .commit();
+                if (!seen.succeeded()) throw new SessionLostException();
+                var ahead = seen.got(0);
                 var blocking = turn.of(ahead);
                 if (blocking == null) {
                     if (!session.isHeld()) throw new SessionLostException();
                     reached = true;
                     return true;
                 }
-                if (!awaitChange(blocking, ahead.revision() + 1, Change::deleted, deadline)) return false;
+                if (!awaitChange(blocking, seen.revision() + 1, Change::deleted, deadline)) return false;
             }
         } catch (StoreException e) {
             throw reason(e);

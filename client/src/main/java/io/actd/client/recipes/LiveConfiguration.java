@@ -6,7 +6,9 @@ import io.actd.client.KeyValue;
 import io.actd.client.Keys;
 import io.actd.client.Store;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,11 +25,16 @@ import java.util.function.Supplier;
 public final class LiveConfiguration implements AutoCloseable {
     private final TreeCache cache;
     private final String prefix;
+    private final List<Setting<?>> settings = new CopyOnWriteArrayList<>();
 
     /** All keys that begin with {@code prefix}; the rest of a key is the setting's name. */
     public LiveConfiguration(Store store, String prefix) {
         this.cache = new TreeCache(store, Keys.prefix(requireNonNull(prefix, "prefix")));
         this.prefix = prefix;
+        cache.onChange(
+                change -> { // the first listener, so that all others see the new value
+                    for (var setting : settings) if (change.key().toString().equals(setting.key)) setting.read(cache);
+                });
     }
 
     /** The present text of a setting. */
@@ -42,9 +49,7 @@ public final class LiveConfiguration implements AutoCloseable {
      */
     public <T> Supplier<T> setting(String name, T fallback, Function<String, T> parser) {
         var setting = new Setting<>(prefix + name, fallback, parser);
-        cache.onChange(change -> {
-            if (change.key().toString().equals(prefix + name)) setting.read(cache);
-        });
+        settings.add(setting);
         setting.read(cache);
         return setting;
     }

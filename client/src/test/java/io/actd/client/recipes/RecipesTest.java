@@ -14,6 +14,7 @@ import io.actd.client.Session;
 import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.Cable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -98,6 +100,83 @@ class RecipesTest extends ServerTest {
                 assertFalse(guarded.repeatable().commit().succeeded());
                 assertEquals("new", store.get("paused-value").orElseThrow().asString());
             }
+        }
+    }
+
+    @Test
+    void every_recipe_fences_a_program_that_was_away_for_longer_than_its_session() throws Exception {
+        var life = Duration.ofSeconds(3);
+        var queue = new DistributedQueue(store, session, "away-queue");
+        queue.put(Bytes.of(1));
+        try (var cable = new Cable(server.url());
+                var away = Store.connect(cable.url());
+                var latch = new LeaderLatch(away, "away-latch", "old", life)) {
+            latch.await();
+            long token = latch.token().orElseThrow();
+            var old = away.session(life);
+            var fences = List.of(
+                    latch.stillLeader().orElseThrow(),
+                    new InterProcessReadWriteLock(away, old, "away-rw")
+                            .readLock()
+                            .acquire()
+                            .stillHeld(),
+                    new InterProcessSemaphore(away, old, "away-permits", 1)
+                            .acquire()
+                            .stillHeld(),
+                    new DistributedQueue(away, old, "away-queue")
+                            .take(LONG)
+                            .orElseThrow()
+                            .stillHeld());
+            for (var fence : fences) assertTrue(store.when(fence).commit().succeeded());
+            var barrier = new DistributedDoubleBarrier(store, session, "away-barrier", 2);
+            Thread.startVirtualThread(
+                    new FutureTask<>(() -> new DistributedDoubleBarrier(away, old, "away-barrier", 2).enter(LONG)));
+            assertTrue(barrier.enter(LONG));
+
+            cable.mute();
+            try (var next = new LeaderLatch(store, "away-latch", "new", life)) {
+                next.await();
+                assertTrue(next.token().orElseThrow() > token);
+                assertFalse(latch.hasLeadership());
+            }
+            new InterProcessReadWriteLock(store, session, "away-rw").writeLock().acquire();
+            new InterProcessSemaphore(store, session, "away-permits", 1).acquire();
+            assertTrue(queue.take(LONG).isPresent());
+            assertTrue(barrier.leave(LONG));
+            for (var fence : fences) assertFalse(store.when(fence).commit().succeeded());
+            cable.unmute();
+        }
+    }
+
+    @Test
+    void a_waiter_whose_key_is_gone_gets_no_lock() throws Exception {
+        var mutex = new InterProcessMutex(store, session, "gone");
+        mutex.acquire();
+        var waiter = new FutureTask<>(() -> assertThrows(SessionLostException.class, mutex::acquire));
+        Thread.startVirtualThread(waiter);
+        while (store.get(Op.get(prefix("gone/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
+        store.delete(Op.delete(prefix("gone/")));
+        waiter.get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void etcdctl_shares_the_lock() throws Exception {
+        var mutex = new InterProcessMutex(store, session, "shared");
+        var hold = mutex.acquire();
+        Process etcdctl;
+        try {
+            etcdctl = new ProcessBuilder("etcdctl", "--endpoints=" + server.url(), "lock", "shared").start();
+        } catch (IOException e) {
+            etcdctl = Assumptions.abort("no etcdctl here");
+        }
+        try (var out = etcdctl.inputReader()) {
+            while (store.get(Op.get(prefix("shared/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
+            assertFalse(out.ready());
+            hold.close();
+            assertTrue(out.readLine().startsWith("shared/"));
+            assertTrue(mutex.acquire(NOT_AT_ALL).isEmpty());
+        } finally {
+            etcdctl.destroyForcibly();
         }
     }
 
@@ -410,8 +489,8 @@ class RecipesTest extends ServerTest {
         store.put("config/limit", "50");
         var changed = new LinkedBlockingQueue<String>();
         try (var config = new LiveConfiguration(store, "config/")) {
-            var limit = config.setting("limit", 10L, Long::parseLong);
             config.onChange(changed::add);
+            var limit = config.setting("limit", 10L, Long::parseLong);
             assertEquals(50, limit.get());
             for (var step : List.of("60", "many")) {
                 store.put("config/limit", step);
