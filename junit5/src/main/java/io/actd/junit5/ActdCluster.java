@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 
 /** The members of a test class. They start with an empty store, and end after the last test of the class. */
 public final class ActdCluster {
@@ -49,8 +48,7 @@ public final class ActdCluster {
      * A session that loses its lease notices that at its next keep-alive. Requests that are under way may time out.
      */
     public void advanceClock(Duration time) {
-        await(member -> member.leads() && (members.size() == 1 || !member.isCutOff()))
-                .advanceClock(time);
+        leader().advanceClock(time);
     }
 
     /** All members, dead or alive. */
@@ -58,15 +56,11 @@ public final class ActdCluster {
         return List.copyOf(members);
     }
 
-    /** The leader; waits while there is none. */
+    /** The leader; waits while there is none. A member that is cut off from the others does not count. */
     public ActdMember leader() {
-        return await(ActdMember::leads);
-    }
-
-    private ActdMember await(Predicate<ActdMember> leads) {
         long deadline = System.nanoTime() + LEADER.toNanos();
         while (System.nanoTime() < deadline) {
-            for (var member : members) if (leads.test(member)) return member;
+            for (var member : members) if (member.leads() && (members.size() == 1 || !member.isCutOff())) return member;
             LockSupport.parkNanos(1_000_000);
         }
         throw new IllegalStateException("no member leads");

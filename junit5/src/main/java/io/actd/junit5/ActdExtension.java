@@ -19,7 +19,8 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
     }
 
     private static Clusters clusters(ExtensionContext context) {
-        return context.getRoot().getStore(OURS).getOrComputeIfAbsent(Clusters.class);
+        var early = EarlyStart.clusters();
+        return early != null ? early : context.getRoot().getStore(OURS).getOrComputeIfAbsent(Clusters.class);
     }
 
     @Override
@@ -33,13 +34,8 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
         context.getStore(OURS).put(context.getRequiredTestClass(), "started");
         var wanted = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), ActdTest.class)
                 .orElseThrow();
-        var cluster = clusters(context).create(wanted.members());
+        var cluster = clusters(context).start(wanted.members());
         context.getStore(OURS).put(ActdCluster.class, cluster);
-        var started = cluster.start();
-        try (var early = cluster.connect()) {
-            early.async().get("ready"); // loads the client's classes while the members load theirs
-            started.join();
-        }
         context.getStore(OURS).put(Store.class, cluster.connect());
     }
 

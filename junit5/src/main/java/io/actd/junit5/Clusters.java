@@ -8,8 +8,10 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -20,6 +22,7 @@ final class Clusters implements ExtensionContext.Store.CloseableResource, AutoCl
 
     private final Path dir;
     private final Servers servers;
+    private final Map<Integer, CompletableFuture<ActdCluster>> early = new ConcurrentHashMap<>();
     private final Queue<CompletableFuture<Void>> endings = new ConcurrentLinkedQueue<>();
 
     Clusters() throws IOException {
@@ -28,8 +31,33 @@ final class Clusters implements ExtensionContext.Store.CloseableResource, AutoCl
         servers = new Servers(Files.createDirectory(dir.resolve("lib")));
     }
 
-    /** A new cluster whose members are not started yet. */
-    ActdCluster create(int members) {
+    /** Begins to start a cluster for the next {@link #start} of that size. */
+    void startEarly(int members) {
+        early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> Thread.ofPlatform()
+                .name("actd-start")
+                .start(task)));
+    }
+
+    /** An unused cluster that serves clients. */
+    ActdCluster start(int members) {
+        var begun = early.remove(members);
+        return begun == null ? startNew(members) : begun.join();
+    }
+
+    private ActdCluster startNew(int members) {
+        var cluster = create(members);
+        var started = cluster.start();
+        try (var client = cluster.connect()) {
+            client.async().get("ready"); // loads the client's classes while the members load theirs
+            started.join();
+            return cluster;
+        } catch (RuntimeException e) {
+            end(cluster);
+            throw e;
+        }
+    }
+
+    private ActdCluster create(int members) {
         try {
             return new ActdCluster(servers, members, Files.createTempDirectory(dir, "cluster"));
         } catch (IOException e) {
@@ -45,6 +73,9 @@ final class Clusters implements ExtensionContext.Store.CloseableResource, AutoCl
 
     @Override
     public void close() {
+        early.values().forEach(unused -> unused.thenAccept(this::end)
+                .exceptionally(failed -> null)
+                .join());
         endings.forEach(CompletableFuture::join);
         servers.close();
         delete(dir);

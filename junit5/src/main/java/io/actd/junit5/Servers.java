@@ -70,6 +70,8 @@ final class Servers implements AutoCloseable {
     /** Starts a member, and returns when it serves clients. */
     Server start(Map<String, String> flags) {
         try {
+            var etcd = System.getProperty("actd.etcd");
+            if (etcd != null) return new EtcdProcess(etcd, flags);
             var host = withClasses(() -> classes.loadClass("io.actd.junit5.server.Host")
                     .getConstructor(Map.class, String.class)
                     .newInstance(flags, System.getProperty("actd.log", "ERROR")));
@@ -79,7 +81,7 @@ final class Servers implements AutoCloseable {
                     (proxy, method, arguments) -> withClasses(() -> host.getClass()
                             .getMethod(method.getName(), method.getParameterTypes())
                             .invoke(host, arguments)));
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException | IOException e) {
             throw new IllegalStateException(e);
         }
     }

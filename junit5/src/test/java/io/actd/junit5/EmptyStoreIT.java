@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -39,6 +40,15 @@ class EmptyStoreIT {
         }
     }
 
+    static class Plain {
+        @Test
+        @Timeout(60)
+        void members_start_before_their_class() throws InterruptedException {
+            while (Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().startsWith("actd-worker"))) Thread.sleep(10);
+        }
+    }
+
     private static long leftovers() throws IOException {
         var ours = "actd-junit5-" + ProcessHandle.current().pid() + "-";
         try (var files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
@@ -55,10 +65,13 @@ class EmptyStoreIT {
         var others = Thread.getAllStackTraces().keySet();
         var summary = new SummaryGeneratingListener();
         var request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClass(First.class), DiscoverySelectors.selectClass(Second.class))
+                .selectors(
+                        DiscoverySelectors.selectClass(Plain.class),
+                        DiscoverySelectors.selectClass(First.class),
+                        DiscoverySelectors.selectClass(Second.class))
                 .build();
         LauncherFactory.create().execute(request, summary);
-        assertEquals(2, summary.getSummary().getTestsSucceededCount(), () -> summary.getSummary()
+        assertEquals(3, summary.getSummary().getTestsSucceededCount(), () -> summary.getSummary()
                 .getFailures()
                 .toString());
         assertEquals(before, leftovers());

@@ -1,0 +1,77 @@
+package io.actd.junit5;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.LauncherSessionListener;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/**
+ * Starts the members of the first {@link ActdTest} class as soon as JUnit has discovered the tests. The JVM then loads the server's
+ * classes while other tests run, and keeps them until JUnit's session ends. JUnit finds this class by itself.
+ */
+public final class EarlyStart implements LauncherSessionListener {
+    /** Of the tests that this thread and its children run. */
+    private static final ThreadLocal<@Nullable Clusters> RUNNING = new InheritableThreadLocal<>();
+
+    /** Null until the session has a class that needs members. */
+    private @Nullable Clusters clusters;
+
+    /** Called by JUnit, for each session. */
+    public EarlyStart() {}
+
+    /** Null if the tool that runs the tests has switched JUnit's listeners off. */
+    static @Nullable Clusters clusters() {
+        return RUNNING.get();
+    }
+
+    @Override
+    public void launcherSessionOpened(LauncherSession session) {
+        session.getLauncher().registerTestExecutionListeners(new TestExecutionListener() {
+            private @Nullable Clusters outer;
+
+            @Override
+            public void testPlanExecutionStarted(TestPlan plan) {
+                outer = RUNNING.get();
+                if (clusters == null) first(plan).ifPresent(EarlyStart.this::begin);
+                RUNNING.set(clusters);
+            }
+
+            @Override
+            public void testPlanExecutionFinished(TestPlan plan) {
+                RUNNING.set(outer);
+            }
+        });
+    }
+
+    private static Optional<ActdTest> first(TestPlan plan) {
+        return plan.getRoots().stream()
+                .flatMap(engine -> plan.getChildren(engine).stream())
+                .flatMap(test -> test.getSource().stream())
+                .filter(ClassSource.class::isInstance)
+                .flatMap(source ->
+                        AnnotationSupport.findAnnotation(((ClassSource) source).getJavaClass(), ActdTest.class)
+                                .stream())
+                .findFirst();
+    }
+
+    private void begin(ActdTest first) {
+        try {
+            clusters = new Clusters();
+            clusters.startEarly(first.members());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void launcherSessionClosed(LauncherSession session) {
+        if (clusters != null) clusters.close();
+        clusters = null;
+    }
+}
