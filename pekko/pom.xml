@@ -17,7 +17,7 @@
     <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-coordination_${scala.binary.version}</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_${scala.binary.version}</artifactId><version>1.2.1</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-tools_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -26,8 +26,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <!-- The members of a test run until their JVM has run all its tests, so each class has its own JVM. -->
-        <configuration><reuseForks>false</reuseForks></configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>

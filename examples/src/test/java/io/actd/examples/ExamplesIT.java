@@ -34,6 +34,7 @@ class ExamplesIT {
             var command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
                     "-Xmx256m",
                     "-cp",
                     System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
@@ -57,7 +58,10 @@ class ExamplesIT {
         }
 
         void await(String text) {
-            while (!says(text)) assertTrue(process.isAlive() || reader.isAlive() || says(text), lines::toString);
+            while (!says(text)) {
+                assertTrue(process.isAlive() || reader.isAlive() || says(text), lines::toString);
+                LockSupport.parkNanos(10_000_000);
+            }
         }
 
         void end() throws InterruptedException {

@@ -8,7 +8,6 @@ import io.actd.client.Op;
 import io.actd.client.Result;
 import io.actd.client.Session;
 import io.actd.client.StoreException;
-import io.actd.client.Watch;
 import io.actd.client.WatchListener;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,8 +15,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
@@ -36,7 +37,9 @@ public final class ActdLease extends Lease {
     private static final long RETRY_MILLIS = 500;
     private static final String RESOLVER = "pekko.cluster.split-brain-resolver.lease-majority";
 
-    private record Held(Session session, String value, Consumer<Optional<Throwable>> lost) {}
+    /** @param ended completed when this acquisition is released or lost */
+    private record Held(
+            Session session, String value, Consumer<Optional<Throwable>> lost, CompletableFuture<Done> ended) {}
 
     private final LeaseSettings settings;
     private final ActdStore store;
@@ -47,7 +50,6 @@ public final class ActdLease extends Lease {
 
     private long confirmedNanos; // guarded by this
     private volatile @Nullable Held held;
-    private @Nullable CompletionStage<Watch> watch; // guarded by this
     private CompletionStage<?> last = CompletableFuture.completedStage(null); // guarded by this
 
     /** Called by Pekko. */
@@ -97,10 +99,13 @@ public final class ActdLease extends Lease {
     @Override
     public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
         return inOrder(() -> {
-            var now = held;
-            if (now != null && now.session.isHeld()) {
-                held = new Held(now.session, now.value, lost);
-                return CompletableFuture.completedStage(confirm(true));
+            synchronized (this) {
+                var now = held;
+                if (now != null && now.session.isHeld()) {
+                    held = new Held(now.session, now.value, lost, now.ended);
+                    return CompletableFuture.completedStage(confirm(true));
+                }
+                forget();
             }
             return take(lost).thenApply(this::confirm);
         });
@@ -112,21 +117,20 @@ public final class ActdLease extends Lease {
      */
     private CompletionStage<Boolean> take(Consumer<Optional<Throwable>> lost) {
         var answer = new CompletableFuture<Boolean>();
+        var decided = new AtomicBoolean(); // by the store or by the time-out
         var value = settings.ownerName() + "\n" + UUID.randomUUID();
         long deadline = System.nanoTime() + timeout.toNanos();
         store.session()
                 .thenCompose(session -> put(session, value, null, deadline).thenAccept(taken -> {
                     if (!taken) {
                         answer.complete(false);
-                        return;
-                    }
-                    var mine = new Held(session, value, lost);
-                    held = mine;
-                    if (answer.complete(true)) {
-                        follow(mine);
-                    } else {
-                        held = null;
+                    } else if (decided.getAndSet(true)) {
                         giveBack(session, value);
+                    } else {
+                        var mine = new Held(session, value, lost, new CompletableFuture<>());
+                        held = mine;
+                        answer.complete(true);
+                        follow(mine);
                     }
                 }))
                 .exceptionally(failure -> {
@@ -135,8 +139,11 @@ public final class ActdLease extends Lease {
                     return null;
                 });
         CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> answer.completeExceptionally(
-                        new LeaseTimeoutException(key + ": the store did not answer within " + timeout)));
+                .execute(() -> {
+                    if (!decided.getAndSet(true))
+                        answer.completeExceptionally(
+                                new LeaseTimeoutException(key + ": the store did not answer within " + timeout));
+                });
         return answer;
     }
 
@@ -173,7 +180,16 @@ public final class ActdLease extends Lease {
      * Calls the callback when the lease is lost: with the session, or because the key was deleted or taken by another process.
      */
     private void follow(Held mine) {
-        mine.session.lost().thenRun(() -> lose(mine, "the session with the store is lost"));
+        Consumer<Session.State> onState = state -> {
+            if (state == Session.State.LOST) lose(mine, "the session with the store is lost");
+        };
+        mine.ended.thenRun(mine.session.onChange(onState)::close);
+        onState.accept(mine.session.state());
+        watchKey(mine);
+    }
+
+    private void watchKey(Held mine) {
+        if (mine.ended.isDone()) return;
         var listener = new WatchListener() {
             @Override
             public void changed(Change change) {
@@ -195,25 +211,30 @@ public final class ActdLease extends Lease {
             listener.refreshed(now);
             return store.store().async().watch(Keys.key(key), now.revision() + 1, listener);
         });
-        synchronized (this) {
-            watch = following;
-        }
+        following.whenComplete((watch, failure) -> {
+            if (failure == null) mine.ended.thenRun(watch::close);
+            else retry(() -> watchKey(mine));
+        });
+    }
+
+    private static void retry(Runnable work) {
+        CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(work);
     }
 
     private void lose(Held mine, String reason) {
         synchronized (this) {
             var now = held;
             if (now == null || !now.value.equals(mine.value)) return;
-            held = null;
             mine = now; // a later acquire may have set another callback
-            unwatch();
+            forget();
         }
         mine.lost.accept(Optional.of(new LeaseException(key + ": " + reason)));
     }
 
-    private synchronized void unwatch() {
-        if (watch != null) watch.thenAccept(Watch::close);
-        watch = null;
+    private synchronized void forget() {
+        var last = held;
+        held = null;
+        if (last != null) last.ended.complete(Done.getInstance());
     }
 
     private CompletionStage<Result.Committed> delete(String value) {
@@ -230,8 +251,7 @@ public final class ActdLease extends Lease {
     private void giveBack(Session session, String value) {
         if (!session.isHeld()) return;
         delete(value).exceptionally(failure -> {
-            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> giveBack(session, value));
+            retry(() -> giveBack(session, value));
             return null;
         });
     }
@@ -245,8 +265,7 @@ public final class ActdLease extends Lease {
                 // The resolver asks again every second.
                 if (mine != null && System.nanoTime() - confirmedNanos < keep.toNanos())
                     return CompletableFuture.completedStage(false);
-                held = null;
-                unwatch();
+                forget();
             }
             if (mine == null) return CompletableFuture.completedStage(true);
             return delete(mine.value).thenApply(done -> true).exceptionallyCompose(failure -> {

@@ -52,9 +52,10 @@ public final class ActdStore implements Extension {
 
     private ActdStore(ExtendedActorSystem system) {
         var config = system.settings().config().getConfig("actd");
-        this.store = connect(config);
         this.prefix = config.getString("prefix");
         this.sessionTimeout = config.getDuration("session-timeout");
+        if (sessionTimeout.toSeconds() < 1) throw wrong("session-timeout", "it must be at least a second", "15s");
+        this.store = connect(config);
         this.log = Logging.getLogger(system, ActdStore.class);
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "actd", this::end);
@@ -74,16 +75,28 @@ public final class ActdStore implements Extension {
     }
 
     private static Store connect(Config config) {
+        var settings = endpoints(config).withPatience(PATIENCE);
+        if (!config.getString("user").isEmpty())
+            settings = settings.withLogin(config.getString("user"), config.getString("password"));
         try {
-            var settings = Settings.of(String.join(",", config.getStringList("endpoints")))
-                    .withPatience(PATIENCE);
-            if (!config.getString("user").isEmpty())
-                settings = settings.withLogin(config.getString("user"), config.getString("password"));
             return Store.connect(settings.withTls(
                     new Tls(file(config, "tls.trusted-ca"), file(config, "tls.certificate"), file(config, "tls.key"))));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException.BadValue(config.origin(), "actd", String.valueOf(e.getMessage()), e);
+            throw wrong("tls", e.getMessage(), "{ trusted-ca = ca.crt, certificate = shop.crt, key = shop.key }");
         }
+    }
+
+    private static Settings endpoints(Config config) {
+        try {
+            return Settings.of(String.join(",", config.getStringList("endpoints")));
+        } catch (IllegalArgumentException | ConfigException.WrongType e) {
+            throw wrong("endpoints", e.getMessage(), "[\"http://10.0.0.1:2379\"]");
+        }
+    }
+
+    private static ConfigException wrong(String setting, @Nullable String why, String example) {
+        return new ConfigException.BadValue(
+                "actd." + setting, why + "; for example: actd." + setting + " = " + example);
     }
 
     private static @Nullable Path file(Config config, String name) {

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
@@ -85,10 +86,11 @@ final class Joining {
 
     private void run() {
         try {
-            while (up.getCount() > 0) {
+            while (!me.equals(clusterId) && !isAdmitted()) {
                 try {
                     enter();
                 } catch (StoreException e) {
+                    emptySince = 0;
                     complain(e);
                     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 }
@@ -97,6 +99,11 @@ final class Joining {
         } catch (InterruptedException e) {
             // the actor system ends
         }
+    }
+
+    /** True before the node is up, too: a cluster may wait for more members. */
+    private boolean isAdmitted() {
+        return up.getCount() == 0 || cluster.selfMember().status() != MemberStatus.removed();
     }
 
     private void complain(StoreException e) {
@@ -123,13 +130,14 @@ final class Joining {
             if (!node.key().toString().equals(nodes + self)) others.add(node);
             else if (!node.asString().equals(me)) forget(node);
         }
+        if (isAdmitted()) return; // meanwhile, to the cluster whose id it knows
         if (known.isPresent() && known.get().asString().equals(me)) {
             found(); // an earlier attempt succeeded, but its answer was lost
         } else if (!others.isEmpty() && known.isPresent()) {
             emptySince = 0;
             clusterId = known.get().asString();
             join(others);
-        } else if (known.isPresent() && !isDeserted()) {
+        } else if (!others.isEmpty() || (known.isPresent() && !isDeserted())) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         } else {
             long revision = known.map(KeyValue::modRevision).orElse(0L);
@@ -157,11 +165,10 @@ final class Joining {
         return now - emptySince > COMEBACK.toNanos();
     }
 
-    private void found() throws InterruptedException {
+    private void found() {
         log.info("Founds the cluster {}", name);
         clusterId = me;
         cluster.join(cluster.selfAddress());
-        up.await();
     }
 
     private void join(List<KeyValue> others) throws InterruptedException {
@@ -182,8 +189,18 @@ final class Joining {
                 var shown = store.store()
                         .when(Keys.key(id).hasValue(own))
                         .then(Op.put(nodes + self, me).during(current))
+                        .otherwise(Op.get(id))
                         .repeatable()
                         .commit();
+                if (!shown.succeeded() && shown.got(0).items().isEmpty()) {
+                    // A node that left took itself for the last one, or the store has lost its data.
+                    store.store()
+                            .when(Keys.key(id).isAbsent())
+                            .then(Op.put(id, own))
+                            .repeatable()
+                            .commit();
+                    continue;
+                }
                 if (!shown.succeeded()) {
                     log.error(
                             "Another cluster {} was founded while this node could not reach the store: it shuts down",

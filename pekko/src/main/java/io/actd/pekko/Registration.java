@@ -1,15 +1,20 @@
 package io.actd.pekko;
 
+import io.actd.client.OutcomeUnknownException;
+import io.actd.client.StoreUnavailableException;
 import io.actd.client.recipes.Presence;
 import io.actd.client.recipes.ServiceRegistry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.CoordinatedShutdown;
 
 /** Registers a service of this actor system as long as the system runs. */
 public final class Registration {
+    private static final long PAUSE_NANOS = 300_000_000;
+
     private Registration() {}
 
     /**
@@ -18,10 +23,9 @@ public final class Registration {
      */
     public static CompletionStage<Done> of(ClassicActorSystemProvider system, String service, String host, int port) {
         var store = ActdStore.get(system);
-        var registry = new ServiceRegistry(store.store(), store.sessionTimeout());
         return CompletableFuture.supplyAsync(
                 () -> {
-                    var presence = registry.register(service, host + ":" + port);
+                    var presence = register(store, service, host + ":" + port);
                     CoordinatedShutdown.get(system)
                             .addTask(
                                     CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -30,6 +34,18 @@ public final class Registration {
                     return Done.getInstance();
                 },
                 Thread::startVirtualThread);
+    }
+
+    /** Waits while the store is away. */
+    private static Presence register(ActdStore store, String service, String address) {
+        while (true) {
+            try {
+                return new ServiceRegistry(store.store(), store.sessionTimeout()).register(service, address);
+            } catch (StoreUnavailableException | OutcomeUnknownException e) {
+                if (store.store().isClosed()) throw e;
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
     }
 
     private static CompletionStage<Done> end(Presence presence) {

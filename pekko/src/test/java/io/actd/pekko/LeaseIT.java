@@ -10,6 +10,7 @@ import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
+import io.actd.testkit.Cable;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +23,7 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @ActdTest(members = 3)
@@ -114,6 +116,26 @@ class LeaseIT {
         assertTrue(lost.poll(30, TimeUnit.SECONDS).isPresent());
         assertFalse(lease.checkLease());
         assertTrue(done(lease.acquire()));
+    }
+
+    @Test
+    @Tag("soak")
+    void a_lease_is_kept_over_time_and_lost_before_another_owner_gets_it(ActdCluster cluster) throws Exception {
+        try (var cable = new Cable(cluster.leader().url())) {
+            one.terminate();
+            one = Systems.start(cable.url(), "");
+            var lost = new LinkedBlockingQueue<Optional<Throwable>>();
+            var lease = lease(one, "kept", "owner");
+            assertTrue(done(lease.acquire(lost::add)));
+            assertEquals(null, lost.poll(7, TimeUnit.SECONDS), "within more than a session's time");
+            assertFalse(done(lease(two, "kept", "another").acquire()));
+
+            cable.mute();
+            acquireSoon(lease(two, "kept", "another"));
+            assertFalse(lease.checkLease());
+            assertTrue(lost.poll(30, TimeUnit.SECONDS).isPresent());
+            cable.unmute();
+        }
     }
 
     @Test

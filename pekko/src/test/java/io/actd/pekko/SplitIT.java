@@ -18,19 +18,22 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Three nodes as processes, and three members of the store. In each round the network splits, or a node or a member is killed.
  * There are never two singletons at once, at least one node survives, and the singleton is back in time. {@code
- * -Dstories.scale=10} plays 50 rounds.
+ * -Dstories.scale=8} plays 56 rounds.
  */
 @ActdTest(members = 3)
 @Tag("soak")
 class SplitIT {
-    private static final int ROUNDS = 5 * Integer.getInteger("stories.scale", 1);
+    private static final int ROUNDS = Blow.values().length * Integer.getInteger("stories.scale", 1);
     private static final long SEED = Long.getLong("stories.seed", 1);
     /** The limit that docs/pekko.md states: stable-after plus session-timeout plus 5 s. */
     private static final Duration BACK = Duration.ofSeconds(3 + 5 + 5);
@@ -50,7 +53,10 @@ class SplitIT {
         SPLIT,
         KILLED_NODE,
         KILLED_MEMBER,
-        SPLIT_AND_KILLED_MEMBER
+        SPLIT_AND_KILLED_MEMBER,
+        SPLIT_AND_FROZEN_MEMBER,
+        EACH_NODE_ALONE,
+        ONE_BROKEN_LINK
     }
 
     /** A process with its output. The test object is the lock, and is notified of each change. */
@@ -117,6 +123,11 @@ class SplitIT {
             since = 0;
         }
 
+        void cutFrom(Node other) {
+            orders.println(other.address);
+            other.orders.println(address);
+        }
+
         void kill() throws InterruptedException {
             long time = System.nanoTime();
             process.destroyForcibly().waitFor();
@@ -150,13 +161,14 @@ class SplitIT {
     }
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void one_side_goes_on_with_the_only_singleton(ActdCluster store) throws Exception {
         var random = new Random(SEED);
         try {
             for (int i = 0; i < 3; i++) nodes.add(new Node(store.endpoints()));
             await("the first cluster", this::isWhole);
             for (int round = 0; round < ROUNDS; round++) {
-                var blow = Blow.values()[random.nextInt(Blow.values().length)];
+                var blow = Blow.values()[round % Blow.values().length];
                 play(blow, nodes.get(random.nextInt(nodes.size())), store);
                 checkThatThereWasOne();
             }
@@ -178,25 +190,29 @@ class SplitIT {
     private void play(Blow blow, Node victim, ActdCluster store) throws Exception {
         var home = home();
         var others = nodes.stream().filter(node -> node != victim).toList();
-        var before = nodes.stream().map(node -> node.ends).toList();
-        boolean splits = blow == Blow.SPLIT || blow == Blow.SPLIT_AND_KILLED_MEMBER;
+        var before = nodes.stream().collect(Collectors.toMap(node -> node, node -> node.ends));
+        Predicate<Node> ended = node -> node.ends > before.get(node);
         var member = store.leader();
         long begun = System.nanoTime();
         if (blow == Blow.KILLED_MEMBER || blow == Blow.SPLIT_AND_KILLED_MEMBER) member.kill();
-        if (splits) {
-            for (var other : others) {
-                other.orders.println(victim.address);
-                victim.orders.println(other.address);
+        if (blow == Blow.SPLIT_AND_FROZEN_MEMBER) member.pause();
+        switch (blow) {
+            case KILLED_MEMBER -> {}
+            case KILLED_NODE -> {
+                victim.kill();
+                nodes.remove(victim);
             }
-            int ends = victim.ends;
-            var endsOfOthers = others.stream().map(node -> node.ends).toList();
-            await(
-                    "the end of one side",
-                    () -> victim.ends > ends
-                            || others.stream().allMatch(node -> node.ends > endsOfOthers.get(others.indexOf(node))));
-        } else if (blow == Blow.KILLED_NODE) {
-            victim.kill();
-            nodes.remove(victim);
+            case EACH_NODE_ALONE, ONE_BROKEN_LINK -> {
+                others.getFirst().cutFrom(others.getLast());
+                if (blow == Blow.EACH_NODE_ALONE) others.forEach(victim::cutFrom);
+                await("the end of two nodes", () -> nodes.stream().filter(ended).count() >= 2);
+            }
+            default -> {
+                others.forEach(victim::cutFrom);
+                await(
+                        "the end of one side",
+                        () -> ended.test(victim) || others.stream().allMatch(ended));
+            }
         }
         await("the singleton", () -> home() != null);
         double seconds = home() == home ? 0 : (System.nanoTime() - begun) / 1e9;
@@ -206,9 +222,8 @@ class SplitIT {
         if (blow == Blow.KILLED_NODE) nodes.add(new Node(store.endpoints()));
         member.restart();
         await("all nodes", this::isWhole);
-        if (blow != Blow.KILLED_NODE) {
-            assertTrue(
-                    nodes.stream().anyMatch(node -> node.ends == before.get(nodes.indexOf(node))), "no node survived");
-        }
+        assertTrue(
+                nodes.stream().filter(before::containsKey).anyMatch(ended.negate()),
+                () -> "no node survived\n" + String.join("\n", said()));
     }
 }

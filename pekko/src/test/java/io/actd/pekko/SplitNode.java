@@ -29,6 +29,7 @@ final class SplitNode {
             pekko.remote.artery.advanced.test-mode = on
             pekko.cluster {
               downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+              gossip-interval = 1s, leader-actions-interval = 1s # the defaults
               down-removal-margin = 1s
               split-brain-resolver {
                 active-strategy = lease-majority

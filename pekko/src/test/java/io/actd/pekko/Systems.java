@@ -14,6 +14,8 @@ final class Systems {
                 pekko {
                   loglevel = WARNING
                   stdout-loglevel = OFF
+                  fail-mixed-versions = off # pekko-discovery stays as it is with -Dpekko.version
+                  cluster { gossip-interval = 200 ms, leader-actions-interval = 200 ms }
                   actor.provider = cluster
                   actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 2 }
                   remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
