@@ -25,8 +25,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <!-- The members of a test run until their JVM has run all its tests, so each class has its own JVM. -->
-        <configuration><reuseForks>false</reuseForks></configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>

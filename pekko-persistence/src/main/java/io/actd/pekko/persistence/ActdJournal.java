@@ -86,7 +86,7 @@ public final class ActdJournal extends AsyncWriteJournal {
                 var value = Bytes.of(serialization.serialize(message).get());
                 var key = Bytes.of(events(id) + number(message.highestSequenceNr()));
                 written = new Written(key, value, message.lowestSequenceNr(), message.highestSequenceNr());
-            } catch (RuntimeException e) {
+            } catch (Exception e) { // Scala also throws checked ones
                 results.add(Optional.of(e)); // Pekko rejects these events, and continues
                 continue;
             }
@@ -143,7 +143,11 @@ public final class ActdJournal extends AsyncWriteJournal {
 
     @Override
     public Future<@Nullable Void> doAsyncDeleteMessagesTo(String id, long to) {
-        return FutureConverters.asScala(store.when()
+        return FutureConverters.asScala(deleteTo(id, to));
+    }
+
+    private CompletionStage<@Nullable Void> deleteTo(String id, long to) {
+        return store.when()
                 .then(Op.get(highest(id)), Op.get(deleted(id)))
                 .commit()
                 .thenCompose(known -> {
@@ -151,12 +155,13 @@ public final class ActdJournal extends AsyncWriteJournal {
                     long before = known.got(1).first().map(ActdJournal::number).orElse(0L);
                     long end = Math.max(before, Math.min(to, highest));
                     var events = Keys.range(Bytes.of(events(id)), Bytes.of(events(id) + number(end + 1)));
-                    return store.when()
+                    long seen = known.got(1).first().map(KeyValue::modRevision).orElse(0L);
+                    return store.when(deleted(id).hasModRevision(seen))
                             .then(Op.put(deleted(id).from(), Bytes.of(number(end))), Op.delete(events))
                             .repeatable()
                             .commit();
                 })
-                .thenApply(done -> null));
+                .thenCompose(done -> done.succeeded() ? CompletableFuture.completedStage(null) : deleteTo(id, to));
     }
 
     @Override

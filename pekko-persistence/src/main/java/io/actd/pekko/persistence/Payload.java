@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializers;
 
@@ -18,7 +19,7 @@ import org.apache.pekko.serialization.Serializers;
  * @param serializer id of the serializer in the actor system's configuration; 0 if there is no object
  */
 record Payload(long time, String tag, int serializer, String manifest, Bytes object) {
-    private static final byte LAYOUT = 1;
+    private static final byte LAYOUT = 2;
 
     static Payload none(String tag) {
         return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY);
@@ -44,10 +45,12 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
                 .get();
     }
 
+    /** Different at each call, so that a writer can tell its own write from an equal one of another writer. */
     Bytes bytes() {
         var bytes = new ByteArrayOutputStream(object.length() + 64);
         try (var out = new DataOutputStream(bytes)) {
             out.writeByte(LAYOUT);
+            out.writeLong(ThreadLocalRandom.current().nextLong());
             out.writeLong(time);
             out.writeUTF(tag);
             out.writeInt(serializer);
@@ -62,7 +65,8 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
     static Payload of(Bytes bytes) {
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
             byte layout = in.readByte();
-            if (layout != LAYOUT) throw new IOException("written by a newer version, layout " + layout);
+            if (layout > LAYOUT) throw new IOException("written by a newer version, layout " + layout);
+            if (layout >= 2) in.readLong();
             return new Payload(in.readLong(), in.readUTF(), in.readInt(), in.readUTF(), Bytes.of(in.readAllBytes()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -42,6 +42,7 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 final class StateStore implements DurableStateUpdateStore<Object>, DurableStateStoreQuery<Object> {
     private static final char END = '\0';
     private static final int AT_ONCE = 8;
+    private static final long NEWEST = 0;
 
     private final AsyncStore store;
     private final Serialization serialization;
@@ -78,12 +79,9 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     @Override
     public CompletionStage<Done> deleteObject(String id, long revision) {
         return inOrder.then(id, () -> store.get(states + id)
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedStage(Done.getInstance())
-                        : write(
-                                id,
-                                revision,
-                                Payload.none(Payload.of(found.get().value()).tag()))));
+                .thenApply(found ->
+                        found.map(state -> Payload.of(state.value()).tag()).orElse(""))
+                .thenCompose(tag -> write(id, revision, Payload.none(tag))));
     }
 
     @Override
@@ -129,32 +127,33 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         throw new IllegalArgumentException("offsets are revisions of the store, not " + offset);
     }
 
-    private Source<DurableStateChange<Object>, NotUsed> read(Source<KeyValue, NotUsed> pointers, String tag) {
-        return pointers.mapAsync(AT_ONCE, pointer -> load(pointer, tag))
+    private Source<DurableStateChange<Object>, NotUsed> read(
+            Source<KeyValue, NotUsed> pointers, String tag, long revision) {
+        return pointers.mapAsync(AT_ONCE, pointer -> load(pointer, tag, revision))
                 .filter(Optional::isPresent)
                 .map(Optional::get);
     }
 
     /** Loads a state; empty if it has changed since the pointer was written, because the later change has its own pointer. */
-    private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue pointer, String tag) {
+    private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue pointer, String tag, long revision) {
         var name = pointer.key().toString();
         var id = name.substring(name.indexOf(END) + 1);
-        return store.get(states + id)
-                .thenApply(found -> found.filter(state -> state.modRevision() == pointer.modRevision())
-                        .flatMap(state -> {
-                            var payload = Payload.of(state.value());
-                            var offset = new Sequence(state.modRevision());
-                            if (!payload.tag().equals(tag)) return Optional.empty();
-                            return Optional.of(
-                                    payload.isNothing()
-                                            ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
-                                            : new UpdatedDurableState<>(
-                                                    id,
-                                                    state.version(),
-                                                    payload.object(serialization),
-                                                    offset,
-                                                    payload.time()));
-                        }));
+        return store.get(Op.get(states + id).at(revision)).thenApply(found -> found.first()
+                .filter(state -> state.modRevision() == pointer.modRevision())
+                .flatMap(state -> {
+                    var payload = Payload.of(state.value());
+                    var offset = new Sequence(state.modRevision());
+                    if (!payload.tag().equals(tag)) return Optional.empty();
+                    return Optional.of(
+                            payload.isNothing()
+                                    ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
+                                    : new UpdatedDurableState<>(
+                                            id,
+                                            state.version(),
+                                            payload.object(serialization),
+                                            offset,
+                                            payload.time()));
+                }));
     }
 
     private static Source<KeyValue, NotUsed> after(Result.Got copy, long offset) {
@@ -173,7 +172,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         long from = revision(offset);
         return Source.lazyCompletionStage(() -> store.copy(pointers(tag)))
                 .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(copy -> read(after(copy, from), tag));
+                .flatMapConcat(copy -> read(after(copy, from), tag, copy.revision()));
     }
 
     @Override
@@ -181,7 +180,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         long from = revision(offset);
         return Source.lazyCompletionStage(() -> store.copy(pointers(tag)))
                 .mapMaterializedValue(ready -> NotUsed.getInstance())
-                .flatMapConcat(copy -> read(after(copy, from).concatLazy(follow(pointers(tag), copy.revision())), tag));
+                .flatMapConcat(copy ->
+                        read(after(copy, from).concatLazy(follow(pointers(tag), copy.revision())), tag, NEWEST));
     }
 
     private Source<KeyValue, NotUsed> follow(Keys keys, long since) {

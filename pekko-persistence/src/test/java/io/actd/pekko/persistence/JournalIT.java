@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.SnapshotMetadata;
+import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +101,31 @@ class JournalIT {
         Ledger.stop(system, ledger);
         assertEquals(List.of(), replayed("deleted", Recovery.create()));
         assertEquals(5, Ledger.write(Ledger.of(system, "deleted"), "e"));
+    }
+
+    @Test
+    void an_event_without_a_serializer_is_rejected_and_the_actor_goes_on() throws Exception {
+        var ledger = Ledger.of(system, "rejected");
+        ledger.tell(new Ledger.Write(List.of(new Object())), ActorRef.noSender());
+        Ledger.write(ledger, "a");
+        assertEquals(List.of("rejected", "a"), Ledger.ask(ledger, Ledger.Ask.EVENTS));
+        assertEquals(List.of("a"), replayed("rejected", Recovery.create()));
+    }
+
+    @Test
+    void snapshots_are_overwritten_chosen_by_time_and_deleted_singly() throws Exception {
+        var ledger = Ledger.of(system, "times");
+        Ledger.write(ledger, "a");
+        Ledger.ask(ledger, new Ledger.Save("old"));
+        Ledger.ask(ledger, new Ledger.Save("new"));
+        var longAgo = SnapshotSelectionCriteria.create(Long.MAX_VALUE, 1);
+        assertEquals(List.of("a"), replayed("times", Recovery.create(longAgo)));
+
+        var snapshots = Persistence.get(system).snapshotStoreFor("actd.snapshot", ConfigFactory.empty());
+        Ledger.ask(snapshots, new SnapshotProtocol.DeleteSnapshots("times", longAgo));
+        assertEquals(List.of("snapshot new"), replayed("times", Recovery.create()));
+        Ledger.ask(snapshots, new SnapshotProtocol.DeleteSnapshot(new SnapshotMetadata("times", 1, 0)));
+        assertEquals(List.of("a"), replayed("times", Recovery.create()));
     }
 
     @Test

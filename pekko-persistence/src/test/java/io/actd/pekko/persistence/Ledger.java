@@ -19,7 +19,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** A persistent actor that stores the events it receives, and answers when they are stored. */
 final class Ledger extends AbstractPersistentActor {
-    record Write(List<String> events) {}
+    record Write(List<?> events) {}
 
     record Delete(long to) {}
 
@@ -75,6 +75,11 @@ final class Ledger extends AbstractPersistentActor {
     }
 
     @Override
+    public void onPersistRejected(Throwable cause, Object event, long sequence) {
+        events.add("rejected");
+    }
+
+    @Override
     public Recovery recovery() {
         return recovery;
     }
@@ -94,7 +99,7 @@ final class Ledger extends AbstractPersistentActor {
                     var sender = getSender();
                     var left = new int[] {write.events.size()};
                     persistAll(write.events, event -> {
-                        events.add(event);
+                        events.add((String) event);
                         if (--left[0] == 0) sender.tell(lastSequenceNr(), getSelf());
                     });
                 })

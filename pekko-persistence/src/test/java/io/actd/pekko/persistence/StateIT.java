@@ -9,13 +9,18 @@ import io.actd.junit5.ActdTest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +77,38 @@ class StateIT {
         }
         assertThrows(ExecutionException.class, () -> get(store.deleteObject("b", 1)));
         assertEquals("one", get(store.getObject("b")).value().orElseThrow());
+    }
+
+    @Test
+    void an_actor_may_delete_its_state_before_and_after_it_has_one() throws Exception {
+        var written = new LinkedBlockingQueue<String>();
+        var actor = Adapter.spawnAnonymous(
+                system, new DurableStateBehavior<String, String>(PersistenceId.ofUniqueId("actor")) {
+                    @Override
+                    public String emptyState() {
+                        return "";
+                    }
+
+                    @Override
+                    public CommandHandler<String, String> commandHandler() {
+                        return (state, more) -> more.equals("delete")
+                                ? Effect().delete()
+                                : Effect().persist(state + more).thenRun((String now) -> written.add(now));
+                    }
+                });
+        List.of("delete", "a", "b", "delete", "c").forEach(actor::tell);
+        for (var state : List.of("a", "ab", "c")) assertEquals(state, written.poll(30, TimeUnit.SECONDS));
+        assertEquals("c", get(store.getObject("actor")).value().orElseThrow());
+    }
+
+    @Test
+    void current_changes_have_every_state_although_states_change_meanwhile() throws Exception {
+        for (int i = 0; i < 50; i++) get(store.upsertObject("many" + i, 1, "old", "many"));
+        var changes = store.currentChanges("many", Offset.noOffset()).runWith(Sink.queue(), system);
+        get(changes.pull());
+        get(store.upsertObject("many49", 2, "new", "many"));
+        for (int i = 1; i < 50; i++)
+            assertEquals("many" + i + " 1 old", text(get(changes.pull()).orElseThrow()));
     }
 
     @Test
