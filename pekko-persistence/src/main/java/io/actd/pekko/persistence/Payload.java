@@ -7,7 +7,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serializers;
 
@@ -17,12 +16,14 @@ import org.apache.pekko.serialization.Serializers;
  * @param time when it was written, in milliseconds since 1970
  * @param tag of a durable state; empty for none
  * @param serializer id of the serializer in the actor system's configuration; 0 if there is no object
+ * @param revision of a durable state; 0 for snapshots, and in layout 1
+ * @param writer the random id of the plug-in that wrote a durable state
  */
-record Payload(long time, String tag, int serializer, String manifest, Bytes object) {
+record Payload(long time, String tag, int serializer, String manifest, Bytes object, long revision, long writer) {
     private static final byte LAYOUT = 2;
 
     static Payload none(String tag) {
-        return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY);
+        return new Payload(System.currentTimeMillis(), tag, 0, "", Bytes.EMPTY, 0, 0);
     }
 
     static Payload of(Serialization serialization, String tag, long time, Object object) {
@@ -32,7 +33,13 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
                 tag,
                 serializer.identifier(),
                 Serializers.manifestFor(serializer, object),
-                Bytes.of(serialization.serialize(object).get()));
+                Bytes.of(serialization.serialize(object).get()),
+                0,
+                0);
+    }
+
+    Payload asState(long newRevision, long newWriter) {
+        return new Payload(time, tag, serializer, manifest, object, newRevision, newWriter);
     }
 
     boolean isNothing() {
@@ -45,12 +52,12 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
                 .get();
     }
 
-    /** Different at each call, so that a writer can tell its own write from an equal one of another writer. */
     Bytes bytes() {
         var bytes = new ByteArrayOutputStream(object.length() + 64);
         try (var out = new DataOutputStream(bytes)) {
             out.writeByte(LAYOUT);
-            out.writeLong(ThreadLocalRandom.current().nextLong());
+            out.writeLong(revision);
+            out.writeLong(writer);
             out.writeLong(time);
             out.writeUTF(tag);
             out.writeInt(serializer);
@@ -66,8 +73,16 @@ record Payload(long time, String tag, int serializer, String manifest, Bytes obj
         try (var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))) {
             byte layout = in.readByte();
             if (layout > LAYOUT) throw new IOException("written by a newer version, layout " + layout);
-            if (layout >= 2) in.readLong();
-            return new Payload(in.readLong(), in.readUTF(), in.readInt(), in.readUTF(), Bytes.of(in.readAllBytes()));
+            long revision = layout >= 2 ? in.readLong() : 0;
+            long writer = layout >= 2 ? in.readLong() : 0;
+            return new Payload(
+                    in.readLong(),
+                    in.readUTF(),
+                    in.readInt(),
+                    in.readUTF(),
+                    Bytes.of(in.readAllBytes()),
+                    revision,
+                    writer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,6 @@
 package io.actd.pekko.persistence;
 
 import io.actd.client.AsyncStore;
-import io.actd.client.Bytes;
 import io.actd.client.Change;
 import io.actd.client.KeyValue;
 import io.actd.client.Keys;
@@ -11,11 +10,12 @@ import io.actd.client.StoreException;
 import io.actd.client.Watch;
 import io.actd.client.WatchListener;
 import io.actd.pekko.ActdStore;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -35,7 +35,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
 /**
- * Durable state. Each id has one key, which is never deleted, so its version in the store is Pekko's revision of the state.
+ * Durable state. Each id has one key, which is never deleted, so that Pekko's revision of the state survives a delete.
  * Offsets of changes are revisions of the store. If a state changes several times before a reader gets to it, the reader sees
  * only the newest value.
  */
@@ -48,6 +48,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private final Serialization serialization;
     private final String states;
     private final String tags;
+    private final long writer = new SecureRandom().nextLong();
     private final InOrder inOrder = new InOrder();
 
     StateStore(ExtendedActorSystem system) {
@@ -65,23 +66,20 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
             var payload = Payload.of(found.get().value());
             Optional<Object> state =
                     payload.isNothing() ? Optional.empty() : Optional.of(payload.object(serialization));
-            return new GetObjectResult<>(state, found.get().version());
+            return new GetObjectResult<>(state, revision(found.get(), payload));
         });
     }
 
     @Override
     public CompletionStage<Done> upsertObject(String id, long revision, Object value, String tag) {
         var payload = Payload.of(serialization, tag, System.currentTimeMillis(), value);
-        return inOrder.then(id, () -> write(id, revision, payload));
+        return write(id, revision, oldTag -> payload);
     }
 
     /** Deletes a state. As for a write, {@code revision} is the next after the stored one. */
     @Override
     public CompletionStage<Done> deleteObject(String id, long revision) {
-        return inOrder.then(id, () -> store.get(states + id)
-                .thenApply(found ->
-                        found.map(state -> Payload.of(state.value()).tag()).orElse(""))
-                .thenCompose(tag -> write(id, revision, Payload.none(tag))));
+        return write(id, revision, Payload::none);
     }
 
     @Override
@@ -90,34 +88,43 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         return getObject(id).thenCompose(found -> deleteObject(id, found.revision() + 1));
     }
 
-    private CompletionStage<Done> write(String id, long revision, Payload payload) {
-        var key = Bytes.of(states + id);
-        var value = payload.bytes();
-        var before = revision == 1 ? Keys.key(key).isAbsent() : Keys.key(key).hasVersion(revision - 1);
-        var txn = store.when(before).then(Op.put(key, value).withPrevious()).otherwise(Op.get(Keys.key(key)));
-        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + END + id, ""));
-        return txn.repeatable().commit().thenCompose(done -> {
-            if (!done.succeeded()) {
-                var found = done.got(0).first();
-                boolean mine = found.isPresent()
-                        && found.get().version() == revision
-                        && found.get().value().equals(value);
-                if (mine) return CompletableFuture.completedStage(Done.getInstance()); // the first answer was lost
-                return CompletableFuture.failedStage(new ConcurrentModificationException(
-                        "revision " + revision + " of " + id + " does not follow what is stored, revision "
-                                + found.map(KeyValue::version).orElse(0L)));
+    /** In layout 1 the key's version was the revision. */
+    private static long revision(KeyValue state, Payload payload) {
+        return payload.revision() == 0 ? state.version() : payload.revision();
+    }
+
+    /** @param change makes the new payload from the tag of the stored one */
+    private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
+        return inOrder.then(id, () -> store.get(states + id).thenCompose(found -> {
+            var old = found.map(state -> Payload.of(state.value())).orElse(Payload.none(""));
+            long stored = found.map(state -> revision(state, old)).orElse(0L);
+            // If a command has waited behind a delete, Pekko 1.2.1 to 1.7.0 use the revision of that delete again.
+            boolean afterOwnDelete = old.isNothing() && old.writer() == writer && revision <= stored;
+            if (revision != stored + 1 && !afterOwnDelete) {
+                throw new ConcurrentModificationException(
+                        "revision " + revision + " of " + id + " does not follow what is stored, revision " + stored);
             }
-            var old = ((Result.Written) done.results().getFirst()).previous();
-            var oldTag = old == null ? "" : Payload.of(old.value()).tag();
-            if (oldTag.isEmpty() || oldTag.equals(payload.tag()))
-                return CompletableFuture.completedStage(Done.getInstance());
-            var oldKey = Keys.key(tags + oldTag + END + id);
-            return store.when(oldKey.isOlderThan(done.revision()))
-                    .then(Op.delete(oldKey))
-                    .repeatable()
-                    .commit()
-                    .handle((gone, failure) ->
-                            Done.getInstance()); // if this failed: readers also check the tag in the state
+            return replace(
+                    id,
+                    found.map(KeyValue::modRevision).orElse(0L),
+                    old.tag(),
+                    change.apply(old.tag()).asState(revision, writer));
+        }));
+    }
+
+    private CompletionStage<Done> replace(String id, long modRevision, String oldTag, Payload payload) {
+        var key = Keys.key(states + id);
+        var value = payload.bytes();
+        var txn = store.when(key.hasModRevision(modRevision))
+                .then(Op.put(key.from(), value))
+                .otherwise(Op.get(key));
+        if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + END + id, ""));
+        if (!oldTag.isEmpty() && !oldTag.equals(payload.tag())) txn = txn.then(Op.delete(tags + oldTag + END + id));
+        return txn.repeatable().commit().thenApply(done -> {
+            // The same value is there if the first answer was lost.
+            if (done.succeeded() || done.got(0).first().map(KeyValue::value).equals(Optional.of(value)))
+                return Done.getInstance();
+            throw new ConcurrentModificationException("another writer has changed " + id);
         });
     }
 
@@ -146,10 +153,10 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                     if (!payload.tag().equals(tag)) return Optional.empty();
                     return Optional.of(
                             payload.isNothing()
-                                    ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
+                                    ? new DeletedDurableState<>(id, revision(state, payload), offset, payload.time())
                                     : new UpdatedDurableState<>(
                                             id,
-                                            state.version(),
+                                            revision(state, payload),
                                             payload.object(serialization),
                                             offset,
                                             payload.time()));

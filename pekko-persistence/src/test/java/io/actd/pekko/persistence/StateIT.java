@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
@@ -21,6 +22,7 @@ import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.state.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.state.javadsl.DurableStateBehavior;
+import org.apache.pekko.persistence.typed.state.javadsl.Effect;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +82,22 @@ class StateIT {
     }
 
     @Test
+    void only_the_writer_of_a_delete_may_use_its_revision_again() throws Exception {
+        get(store.upsertObject("again", 1, "one", ""));
+        get(store.deleteObject("again", 2));
+        var other = new StateStore((ExtendedActorSystem) system);
+        assertThrows(ExecutionException.class, () -> get(other.upsertObject("again", 2, "stale", "")));
+        get(store.upsertObject("again", 2, "two", ""));
+        assertEquals(2, get(other.getObject("again")).revision());
+    }
+
+    /** Pekko's API for Java lacks this effect. */
+    @SuppressWarnings("unchecked")
+    private static Effect<String> delete() {
+        return (Effect<String>) org.apache.pekko.persistence.typed.state.scaladsl.Effect.<String>delete();
+    }
+
+    @Test
     void an_actor_may_delete_its_state_before_and_after_it_has_one() throws Exception {
         var written = new LinkedBlockingQueue<String>();
         var actor = Adapter.spawnAnonymous(
@@ -92,7 +110,7 @@ class StateIT {
                     @Override
                     public CommandHandler<String, String> commandHandler() {
                         return (state, more) -> more.equals("delete")
-                                ? Effect().delete()
+                                ? delete()
                                 : Effect().persist(state + more).thenRun((String now) -> written.add(now));
                     }
                 });
