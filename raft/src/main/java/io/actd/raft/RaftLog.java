@@ -4,6 +4,7 @@ import io.actd.invariant.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * The part of one member's log that is in memory: all entries behind {@link #start()}, without gap, with terms that
@@ -12,6 +13,8 @@ import java.util.List;
  * <p>Lists handed out are copies of references: truncation and compaction never alter them.
  */
 final class RaftLog {
+    private static final int MOST_TERM_ENDS = 1000;
+
     /**
      * The entry just before the first one held: the snapshot mark, or an earlier entry if catch-up entries are kept.
      */
@@ -25,6 +28,9 @@ final class RaftLog {
 
     /** Indices of the conf changes held, ascending. They are needed at each campaign and each conf change. */
     private final ArrayDeque<Long> confChanges = new ArrayDeque<>();
+
+    /** The last index of each of the newest terms that have ended before the start. */
+    private final TreeMap<Long, Long> termEnds = new TreeMap<>();
 
     RaftLog(EntryId start) {
         this.start = start;
@@ -94,6 +100,7 @@ final class RaftLog {
             return;
         }
         EntryId newStart = new EntryId(termAt(index), index);
+        rememberTermEnds(newStart);
         sizeBytes -= sizeBytes(firstIndex(), index);
         entries.subList(0, (int) (index - start.index())).clear();
         start = newStart;
@@ -102,10 +109,21 @@ final class RaftLog {
         }
     }
 
+    private void rememberTermEnds(EntryId newStart) {
+        for (EntryId end = newStart; end.term() > start.term(); ) {
+            end = lastNotAfter(end.index(), end.term() - 1);
+            termEnds.put(end.term(), end.index());
+        }
+        while (termEnds.size() > MOST_TERM_ENDS) {
+            termEnds.pollFirstEntry();
+        }
+    }
+
     /** Discards the whole log; it restarts behind {@code mark} (§7). */
     void restartBehind(EntryId mark) {
         entries.clear();
         confChanges.clear();
+        termEnds.clear();
         sizeBytes = 0;
         start = mark;
     }
@@ -156,9 +174,13 @@ final class RaftLog {
     /**
      * The last entry at or before {@code index} whose term is not above {@code term}: the furthest place where a log
      * that has {@code (term, index)} can still agree with this one (§5.3, conflict hints). Before the start of the log
-     * nothing is known, so it returns the given position.
+     * only the ends of terms are known; where they do not help, it returns the given position.
      */
     EntryId lastNotAfter(long index, long term) {
+        var ended = term < start.term() ? termEnds.floorEntry(term) : null;
+        if (ended != null && ended.getValue() <= index) {
+            return new EntryId(ended.getKey(), ended.getValue());
+        }
         if (index < start.index()) {
             return new EntryId(term, index);
         }

@@ -43,6 +43,17 @@ class OldEntriesRulesTest {
     }
 
     @Test
+    void conflictHint_skipsWholeTerms_thatAreOnDiskOnly() {
+        var log = new RaftLog(EntryId.ZERO);
+        log.append(entries(1, 1, 1, 3, 3, 3, 3, 4, 4));
+        log.compactTo(3);
+        log.compactTo(8);
+        assertEquals(id(1, 2), log.lastNotAfter(5, 2));
+        assertEquals(id(3, 6), log.lastNotAfter(8, 3));
+        assertEquals(id(3, 4), log.lastNotAfter(4, 3));
+    }
+
+    @Test
     void largeEntries_stayInMemory_onlyWhileAPeerNeedsThem() {
         var large = "x".repeat(200_000);
         var solo = Solo.leader().propose(large, large, large);
