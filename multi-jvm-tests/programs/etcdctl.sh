@@ -74,7 +74,10 @@ etcdctl defrag --cluster
 etcdctl endpoint hashkv --cluster
 etcdctl downgrade validate 3.6
 if etcdctl downgrade validate 3.5; then exit 1; fi
-echo "passed: defrag, hashkv, downgrade validate"
+etcdctl downgrade enable 3.6
+until_prints 3.6.0 sh -c 'etcdctl endpoint status -w fields | grep StorageVersion | cut -d\" -f4 | sort -u'
+etcdctl downgrade cancel
+echo "passed: defrag, hashkv, downgrade"
 # Takes a minute. It may say FAIL on a machine busy with other work, so it gets a second try.
 perf() {
     etcdctl check perf --auto-compact --auto-defrag >"$dir/perf" 2>&1 || true
@@ -83,7 +86,7 @@ perf() {
 }
 if [ -z "${ETCDCTL_USER-}" ]; then # with TLS, etcdctl does not believe the certificate of /metrics, which it reads for this check
     etcdctl check datascale --auto-compact --auto-defrag
-    echo "passed: check datascale"
-    perf || perf
-    echo "passed: check perf"
+    echo "passed: check datascale (without TLS)"
 fi
+perf || perf
+echo "passed: check perf"
