@@ -44,22 +44,23 @@
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version> <!-- pekko-grpc and grpc-java are built for 3 -->
     <leveldbjni.version>1.8</leveldbjni.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <slf4j.version>2.0.19</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jackson.version>2.20.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
+    <gson.version>2.15.0</gson.version>
     <jjwt.version>0.13.0</jjwt.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
     <grpc.java.version>1.86.0</grpc.java.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -148,7 +149,7 @@
       <dependency>
         <groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><version>${leveldbjni.version}</version>
       </dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.11.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
@@ -217,7 +218,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${short.life}</argLine>
+            <argLine>${test.jvm.args} ${short.life} -XX:+UseSerialGC</argLine>
             <excludedGroups>${left.to.soak}</excludedGroups>
             <useManifestOnlyJar>false</useManifestOnlyJar>
           </configuration>

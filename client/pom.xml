@@ -8,7 +8,6 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <maven.source.skip>false</maven.source.skip>
-    <test.jvms>3</test.jvms>
   </properties>
   <dependencies>
     <dependency>

@@ -44,7 +44,7 @@
   </build>
 
   <profiles>
-    <!-- For parallel builds (mvn -T 2 -Dstories.last): fault stories need the built package and a quiet machine, so they run after
+    <!-- For parallel builds (mvn -T 2 -Dstories.last): fault stories need the built package and free processors, so they run after
          these modules. Nothing of these modules is on the class path. -->
     <profile>
       <id>last</id>
@@ -60,14 +60,6 @@
         </dependency>
         <dependency>
           <groupId>io.actd</groupId><artifactId>actd-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-examples</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>

@@ -5,6 +5,8 @@
   <artifactId>actd-simulation</artifactId>
   <name>actd simulation</name>
   <description>A whole cluster on one thread under virtual time, repeatable by seed</description>
+  <properties><test.jvms>1</test.jvms></properties>
+
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId></dependency>

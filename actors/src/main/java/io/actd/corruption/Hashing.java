@@ -1,6 +1,6 @@
 package io.actd.corruption;
 
-import io.actd.backend.BackendClosed;
+import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.HashRun;
 import io.actd.peer.PeerMessage.HashWanted;
 import io.actd.state.StateMachine;

@@ -4,7 +4,7 @@ import io.actd.protocol.api.Member;
 import io.actd.state.ConfChanges;
 import java.util.List;
 
-/** One change of the cluster's members (spec §16); replicated as an etcd conf change. */
+/** One change of the cluster's members (spec cluster.md); replicated as an etcd conf change. */
 public sealed interface MemberChange {
     /** The member that is changed. */
     long memberId();

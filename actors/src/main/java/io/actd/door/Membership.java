@@ -4,7 +4,7 @@ package io.actd.door;
 public interface Membership {
     /**
      * Changes the cluster's members; answered with a MemberListResponse once the change is applied here. It may be
-     * refused here, by the leader, or when it is applied (spec §16). After T it is refused too, although it may still
+     * refused here, by the leader, or when it is applied (spec cluster.md). After T it is refused too, although it may still
      * be applied later.
      */
     void changeMembers(MemberChange change, Reply reply);

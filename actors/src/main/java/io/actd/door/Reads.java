@@ -28,4 +28,10 @@ public interface Reads extends Status {
 
     /** The memory limits of this member: take from them before holding data that a client asked for. */
     Memory memory();
+
+    /** Calls {@code whenDone} once rows below the compacted revision are removed and that is durable (spec C-3). */
+    void afterCompaction(Runnable whenDone);
+
+    /** Calls {@code whenDone}, which must not take long, once everything applied by now is in the store on disk. */
+    void afterFlush(Runnable whenDone);
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Names the members of the cluster to any process that asks, from applied state, as etcd does at {@code /members} on its peer
- * port (spec §7.5). A member that needs others before it can serve clients answers, too: it may need the very process that
+ * port (spec operations.md). A member that needs others before it can serve clients answers, too: it may need the very process that
  * asks.
  *
  * <p>Sender: the {@link ClusterEnquiry} of any process that reaches the peer port, with few questions. Holds no state. If it

@@ -116,6 +116,6 @@ final class SpaceWatch extends AbstractMatchingBehavior<SpaceWatch.Command> {
     private void raise() {
         raising = true;
         var self = getContext().getSelf();
-        member.propose(SpaceAlarm.of(member), outcome -> self.tell(Answered.INSTANCE));
+        member.propose(SpaceAlarm.of(member, member), outcome -> self.tell(Answered.INSTANCE));
     }
 }

@@ -72,7 +72,7 @@ public final class RaftNode extends Role {
     /** That peer stops, in good order. */
     public record PeerLeft(long peer) implements Shared {}
 
-    /** A change of the membership (spec §16); its reply goes through {@code PendingReplies}. */
+    /** A change of the membership (spec cluster.md); its reply goes through {@code PendingReplies}. */
     public record ChangeMembers(MemberChange change, long requestId) implements Shared {}
 
     /** Hand leadership to that member (spec MT-12); the reply goes through {@code PendingReplies}. */

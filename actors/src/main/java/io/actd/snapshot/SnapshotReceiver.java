@@ -2,12 +2,12 @@ package io.actd.snapshot;
 
 import io.actd.applier.ReceivedStore;
 import io.actd.applier.StoreKeeper;
-import io.actd.backend.Backend;
 import io.actd.backend.BufferedBackend;
 import io.actd.copy.CopyDamaged;
 import io.actd.copy.StoreDirectories;
 import io.actd.door.SnapshotMetrics;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
 import io.actd.peer.PeerIdentity;
 import io.actd.peer.PeerMessage.SnapshotAck;
 import io.actd.peer.PeerMessage.SnapshotChunk;

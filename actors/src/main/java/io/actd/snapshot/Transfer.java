@@ -1,7 +1,7 @@
 package io.actd.snapshot;
 
-import io.actd.backend.Backend;
 import io.actd.copy.StoreBuilder;
+import io.actd.environment.engine.Backend;
 import io.actd.peer.PeerMessage.SnapshotChunk;
 import io.actd.raft.SnapshotMark;
 

@@ -1,7 +1,7 @@
 package io.actd.watch;
 
-import io.actd.backend.BackendClosed;
 import io.actd.door.Reads;
+import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.MvccStore;
 import io.actd.state.Headers;
 import java.util.concurrent.Executor;

@@ -49,7 +49,7 @@ record WatchSpec(
         var range = rangeOf(create);
         if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return Refusal.WATCH_RANGE_EMPTY;
         long id = create.getWatchId();
-        // Spec §21 no. 8: an explicit -1 would be indistinguishable from a refusal.
+        // Spec leases.md: an explicit -1 would be indistinguishable from a refusal.
         if (id == NO_ID || (id != 0 && inUse.test(id))) return Refusal.WATCH_DUPLICATE_ID;
         return null;
     }

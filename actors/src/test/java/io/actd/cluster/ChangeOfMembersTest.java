@@ -20,10 +20,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spec §16: members come and go, and leadership is handed over. */
+/** Spec cluster.md: members come and go, and leadership is handed over. */
 class ChangeOfMembersTest {
     @TempDir
     Path dir;
@@ -121,6 +122,7 @@ class ChangeOfMembersTest {
     }
 
     @Test
+    @Tag("soak")
     void whoWaitsForOthers_isNotReady_butTellsWhoIsInTheCluster() { // spec OP-35
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().change(add(4, false)));

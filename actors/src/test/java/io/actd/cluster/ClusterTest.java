@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("soak")
     void heirStops_theNextIsAsked_andNobodyIsWaitedFor() { // spec OP-62
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(5))) {
             var leader = cluster.leader();
@@ -175,6 +177,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("soak")
     void leaderThatStaysCutOff_refusesItsClientsAfterT() { // spec LM-1, RG-3, errors.md §6
         try (var cluster = TestCluster.ofThree(dir)) {
             var old = cluster.leader();

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("soak")
     void hashesOfCompactionsAreCompared() { // spec OP-103
         try (var cluster = TestCluster.ofThree(dir, COMPACTIONS)) {
             var leader = cluster.leader();
@@ -152,6 +154,7 @@ class CorruptStoreTest {
     }
 
     @Test
+    @Tag("soak")
     void noMajoritySaysWhichIsRight_memberDoesNotServe() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             cluster.unequalAtTheEnd("nobody knows who is right");

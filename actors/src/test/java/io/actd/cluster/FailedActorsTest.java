@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ class FailedActorsTest {
                 "wal-writer",
                 "applier"
             })
+    @Tag("soak")
     void errors_endTheMember_whichSaysWhy(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);

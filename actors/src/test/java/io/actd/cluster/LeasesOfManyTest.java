@@ -11,10 +11,11 @@ import io.actd.state.LeaseBook.LeaseInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Spec §12: the leader watches the time of leases, but clients may ask any member. */
+/** Spec leases.md: the leader watches the time of leases, but clients may ask any member. */
 class LeasesOfManyTest {
     @TempDir
     Path dir;
@@ -73,6 +74,7 @@ class LeasesOfManyTest {
     }
 
     @Test
+    @Tag("soak")
     void nextLeader_goesOnFromTheRemainingLife() { // spec L-6, L-7
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,7 @@ class StoreToPeerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("soak")
     void leaderDiesOrStopsHalfway_theNextOneSendsItsOwnStore_andNothingIsLeftOfTheFirst(boolean stops) {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -165,6 +167,7 @@ class StoreToPeerTest {
     }
 
     @Test
+    @Tag("soak")
     void receiverDiesHalfway_isSentTheStoreAnew_andNothingIsLeftOfTheFirst() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
@@ -198,6 +201,7 @@ class StoreToPeerTest {
                 WalFailpoints.AFTER_MARK,
                 CopyFailpoints.BEFORE_DELETE
             })
+    @Tag("soak")
     void diesWhileInstalling_startsAgain_andCatchesUp(String failpoint) { // D17
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();

@@ -1,7 +1,6 @@
 package io.actd.lease;
 
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.door.Connections;
 import io.actd.door.MemberChange;
 import io.actd.door.RaftStatus;
@@ -29,6 +28,7 @@ import io.actd.state.Command;
 import io.actd.state.ConfChanges;
 import io.actd.state.LeaseChange;
 import io.actd.state.StateMachine;
+import io.actd.testkit.MemoryBackend;
 import io.actd.watch.WatchHub;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

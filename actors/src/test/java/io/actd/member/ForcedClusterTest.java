@@ -3,7 +3,6 @@ package io.actd.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.environment.Clock;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
@@ -17,6 +16,7 @@ import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.ConfChanges;
 import io.actd.state.StateMachine;
+import io.actd.testkit.MemoryBackend;
 import io.actd.wal.WalMetadata;
 import io.actd.wal.WalRecovery;
 import java.util.ArrayList;

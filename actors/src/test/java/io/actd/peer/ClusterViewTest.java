@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The view of three members in Pekko's cluster, and the things that this cluster must never do. */
@@ -37,6 +38,7 @@ class ClusterViewTest {
     }
 
     @Test
+    @Tag("soak")
     void memberRemovedAndGone_doesNotKeepOthersFromComingBack() {
         ArteryMember.meet(one, two, three);
         awaitAllReachable(one);
@@ -52,6 +54,7 @@ class ClusterViewTest {
     }
 
     @Test
+    @Tag("soak")
     void quarantinedMember_isToldToEnd() throws Exception {
         ArteryMember.meet(one, two);
         one.await(() -> one.sight().reaches(2) && two.sight().reaches(1));

@@ -81,7 +81,7 @@ class WatchCreationTest {
     }
 
     @Test
-    void otherNegativeIds_areFine_butMinusOneIsRefused() { // spec §21 no. 8
+    void otherNegativeIds_areFine_butMinusOneIsRefused() { // spec leases.md
         expectRefused(watch("a").setWatchId(-1), Refusal.WATCH_DUPLICATE_ID);
         assertEquals(-2, client.created(watch("a").setWatchId(-2)).getWatchId());
     }

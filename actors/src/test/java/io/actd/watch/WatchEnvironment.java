@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
@@ -18,6 +17,7 @@ import io.actd.mvcc.RevisionEvents;
 import io.actd.mvcc.WriteTxn;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.supervision.Supervised;
+import io.actd.testkit.MemoryBackend;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;

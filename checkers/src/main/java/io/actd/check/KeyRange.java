@@ -3,7 +3,7 @@ package io.actd.check;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 
-/** Ranges of keys as the API writes them (spec §4). */
+/** Ranges of keys as the API writes them (spec store.md). */
 public final class KeyRange {
     /** The one-byte key {@code 00}; as range end: no upper bound. */
     public static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});

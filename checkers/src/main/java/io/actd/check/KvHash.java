@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** HashKV computed from a model (spec §17.1). */
+/** HashKV computed from a model (spec MT-15). */
 public final class KvHash {
     private static final int NEVER = -1;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class KvHashTest {
-    /** The test vectors of spec §17.1. */
+    /** The test vectors of spec MT-15. */
     @Test
     void hash_isThatOfTheSpecification() {
         KvModel model = new KvModel();

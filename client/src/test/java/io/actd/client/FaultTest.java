@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Endpoints that refuse connections, stop answering or come back. */
@@ -55,6 +56,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    @Tag("soak")
     void a_host_may_have_an_underscore_but_a_port_must_exist() {
         // A name server may be slow. The JVM remembers its refusal.
         assertThrows(UnknownHostException.class, () -> InetAddress.getByName("no_such_host"));
@@ -102,6 +104,7 @@ class FaultTest extends ServerTest {
     }
 
     @Test
+    @Tag("soak")
     void a_session_outlives_its_lease_while_the_store_answers_and_is_lost_before_its_keys_are() throws Exception {
         try (var cable = new Cable(server.url());
                 var client = Store.connect(Settings.of(cable.url()).withPatience(PATIENCE))) {

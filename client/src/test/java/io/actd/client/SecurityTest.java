@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -128,6 +129,7 @@ class SecurityTest {
 
     @ParameterizedTest
     @EnumSource(Target.class)
+    @Tag("soak")
     void certificates_are_read_again_when_they_are_renewed(Target target) throws Exception {
         new Authority(dir, "ca.crt").issue("server", "server", "127.0.0.1");
         var authority = new Authority(dir, "clients.crt");

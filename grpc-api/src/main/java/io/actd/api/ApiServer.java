@@ -8,11 +8,13 @@ import io.actd.api.call.MethodTable;
 import io.actd.api.concurrency.ElectionService;
 import io.actd.api.concurrency.Lines;
 import io.actd.api.concurrency.LockService;
+import io.actd.api.config.ApiConfig;
 import io.actd.api.gateway.Gateway;
 import io.actd.api.http.HttpPages;
 import io.actd.api.http2.Http2Settings;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.limit.WaitingCalls;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.rpc.GrpcCalls;
 import io.actd.api.rpc.Reflection;
 import io.actd.api.service.AuthService;
@@ -149,17 +151,18 @@ public final class ApiServer {
             ActorSystem<?> system, MemberApi member, Access access, ApiConfig config, ApiMetrics metrics) {
         var table = new MethodTable(services(), metrics);
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
-        var proposer = new Proposer(member, access, config.maxRequestBytes());
+        var proposer = new Proposer(member, member, access, config.maxRequestBytes());
         new KvService(member, proposer, access, config, metrics, dispatcher).into(table);
         new LeaseService(member, proposer, access).into(table);
-        new ClusterService(member, access, InstantSource.system()).into(table);
-        new MaintenanceService(member, proposer, access, config, metrics).into(table);
-        new AuthService(member, proposer, access, config.login()).into(table);
+        new ClusterService(member, member, access, InstantSource.system()).into(table);
+        new MaintenanceService(member, member, proposer, access, config, metrics).into(table);
+        new AuthService(member, member, proposer, access, config.login()).into(table);
         new HealthService().into(table);
-        var lines = new Lines(member, proposer, access);
+        var lines = new Lines(member, member, member, proposer, access);
         new LockService(lines).into(table);
         new ElectionService(lines).into(table);
-        new Streams(member, access, config.maxRequestBytes()).into(table);
+        new Streams(member, member, member, access, config.maxRequestBytes()).into(table);
+        table.requireComplete();
         return table;
     }
 

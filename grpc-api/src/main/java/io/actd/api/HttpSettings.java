@@ -1,6 +1,7 @@
 package io.actd.api;
 
 import com.typesafe.config.Config;
+import io.actd.api.config.ApiConfig;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;

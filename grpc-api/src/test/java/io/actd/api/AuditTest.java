@@ -17,6 +17,8 @@ import io.actd.api.audit.AuditConfig;
 import io.actd.api.audit.AuditConfig.Kind;
 import io.actd.api.audit.AuditSink;
 import io.actd.api.auth.LoginConfig;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;

@@ -4,6 +4,8 @@ import static io.actd.api.LiveServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.recorded.Certificates;
 import io.actd.api.rpc.Frames;
 import io.actd.protocol.api.PutRequest;

@@ -106,11 +106,13 @@ class DefragmentTest {
                 refused(DowngradeAction.ENABLE, "3.5.0"));
         assertEquals("3.7", downgrade(DowngradeAction.ENABLE, "3.6.0"));
         assertEquals("3.6.0", status().getDowngradeInfo().getTargetVersion());
+        assertEquals("3.6.0", status().getStorageVersion());
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: cluster has a downgrade job in progress",
                 refused(DowngradeAction.VALIDATE, "3.6.0"));
         assertEquals("3.7", downgrade(DowngradeAction.CANCEL, ""));
         assertTrue(!status().getDowngradeInfo().getEnabled());
+        assertEquals("3.7.0", status().getStorageVersion());
         assertEquals("3.7", downgrade(DowngradeAction.CANCEL, ""));
     }
 }

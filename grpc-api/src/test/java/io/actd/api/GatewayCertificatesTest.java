@@ -3,6 +3,8 @@ package io.actd.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.api.auth.LoginConfig;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.recorded.Certificates;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -11,6 +11,8 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.recorded.Certificates;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.RangeRequest;

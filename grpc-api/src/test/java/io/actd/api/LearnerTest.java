@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
 import io.actd.protocol.api.RangeRequest;

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.actd.api.limit.ClientLimits.Limit;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.metrics.Limit;
 import io.actd.api.rpc.Frames;
 import io.actd.environment.Memory;
 import io.actd.protocol.api.PutRequest;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.corruption.CorruptionChecks;
 import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;

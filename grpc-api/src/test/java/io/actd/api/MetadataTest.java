@@ -4,7 +4,9 @@ import static io.actd.api.LiveServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.api.config.ApiConfig;
 import io.actd.api.http2.RequestHead;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metadata of calls and answers (spec §19). */
+/** The metadata of calls and answers (spec requests.md). */
 class MetadataTest {
     private static final Map<String, Integer> REQUESTS = new ConcurrentHashMap<>();
     private static LiveServer server;

@@ -3,6 +3,8 @@ package io.actd.api;
 import static io.actd.api.LiveServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashRequest;

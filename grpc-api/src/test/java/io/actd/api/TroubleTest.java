@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
 import io.actd.api.auth.LoginConfig;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthStatusResponse;

@@ -103,7 +103,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void requestAboveMaxRequestBytes_isTooLarge() { // spec §18
+    void requestAboveMaxRequestBytes_isTooLarge() { // spec requests.md
         var large = PutRequest.newBuilder()
                 .setKey(bytes("k"))
                 .setValue(ByteString.copyFrom(new byte[1_572_864]))

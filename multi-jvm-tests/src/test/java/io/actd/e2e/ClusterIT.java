@@ -201,6 +201,7 @@ class ClusterIT {
     // M-2, M-3, M-5, M-10, M-14, OP-30, OP-35, OP-36, OP-58
     @Test
     @Order(6)
+    @Tag("soak")
     void newMember_joinsAsLearner_isPromoted_removed_andEnds() {
         ServerProcess any = cluster.follower();
         ServerConfig free = SERVERS.configure(Target.underTest());

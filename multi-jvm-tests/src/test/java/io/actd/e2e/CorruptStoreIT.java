@@ -3,9 +3,7 @@ package io.actd.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.Engine;
-import io.actd.backend.WriteBatch;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Members;
@@ -16,6 +14,8 @@ import io.actd.environment.Clock;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;

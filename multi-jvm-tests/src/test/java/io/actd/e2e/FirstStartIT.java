@@ -64,6 +64,7 @@ class FirstStartIT {
                 "backend-before-flush",
                 "backend-after-flush"
             })
+    @Tag("soak")
     void aloneAndKilledAtAStep_nextStartServes(String failpoint) {
         ServerConfig config = servers.configure(Target.underTest());
         ServerProcess dying = servers.launch(config.withEnvironment(Map.of("ACTD_FAILPOINTS", failpoint + "=halt")));

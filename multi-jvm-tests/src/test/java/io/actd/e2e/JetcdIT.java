@@ -43,6 +43,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -344,6 +345,7 @@ class JetcdIT {
 
     // spec L-2, L-5, L-10
     @Test
+    @Tag("soak")
     void lease_livesWhileKeptAlive_andExpiresAfterwards() {
         long lease = get(client.getLeaseClient().grant(2)).getID();
         get(client.getKVClient()

@@ -147,6 +147,7 @@ class MetricsIT {
 
     @Test
     @Order(4)
+    @Tag("soak")
     void proposalWithoutAMajority_isCountedAsFailed() {
         ServerProcess left = cluster.follower();
         cluster.members().stream().filter(member -> member != left).forEach(ServerProcess::kill9);

@@ -26,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -193,6 +194,7 @@ class MovingIT {
     }
 
     @Test
+    @Tag("soak")
     void snapshots_areRestoredByEither() throws Exception {
         var first = servers.start(Target.BUILT_ETCD);
         fill(first, 5_000);

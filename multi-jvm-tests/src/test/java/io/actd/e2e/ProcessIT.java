@@ -89,6 +89,7 @@ class ProcessIT {
 
     // spec OP-83
     @Test
+    @Tag("soak")
     void log_isJsonFromTheFirstLineToTheLast() {
         ServerProcess server = servers.start();
         put(server, "k", "v");
@@ -106,7 +107,7 @@ class ProcessIT {
         }
     }
 
-    // spec §1 table
+    // spec requests.md table
     @Test
     void versionAndHelp_endWith0() {
         Command.Result version = run("--version");
@@ -123,7 +124,7 @@ class ProcessIT {
         }
     }
 
-    // spec §1 table, OP-5
+    // spec requests.md table, OP-5
     @Test
     void wrongFlags_endWithTheirCodes() {
         assertEquals(2, run("--no-such-flag").exitCode());
@@ -142,6 +143,7 @@ class ProcessIT {
     }
 
     @Test
+    @Tag("soak")
     void dataDirInUse_isRefused_andItsOwnerUnharmed() {
         Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd waits for the lock for ever");
         ServerProcess owner = servers.start();

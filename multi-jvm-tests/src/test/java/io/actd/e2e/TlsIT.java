@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -53,6 +54,7 @@ class TlsIT {
     }
 
     @Test
+    @Tag("soak")
     void etcdctl_needsACertificateOfTheAuthority() {
         var config = servers.configure(Target.underTest());
         int port = Ports.free(1)[0];
@@ -81,6 +83,7 @@ class TlsIT {
     }
 
     @Test
+    @Tag("soak")
     void autoTls_encryptsWithoutFiles() {
         var config = servers.configure(Target.underTest());
         int port = Ports.free(1)[0];

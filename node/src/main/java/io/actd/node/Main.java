@@ -4,6 +4,7 @@ import io.actd.environment.Failpoints;
 import io.actd.invariant.Invariant;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Validation;
+import io.actd.node.config.Version;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.ConfigFile;

@@ -36,6 +36,8 @@ class ActdTest {
     @TempDir
     Path dir;
 
+    private final Map<String, String> peers = new HashMap<>();
+
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
@@ -62,7 +64,6 @@ class ActdTest {
     }
 
     private List<Actd> startThree() throws Exception {
-        var peers = new HashMap<String, String>();
         for (var name : List.of("m1", "m2", "m3")) peers.put(name, "http://127.0.0.1:" + freePort());
         var cluster = String.join(
                 ",",
@@ -100,6 +101,7 @@ class ActdTest {
             assertEquals(Actd.End.Kind.STOPPED, end.kind());
         }
         for (var url : urls) new ServerSocket(URI.create(url).getPort()).close();
+        for (var url : peers.values()) new ServerSocket(URI.create(url).getPort()).close();
         for (var thread : threads()) {
             if (before.contains(thread) || !ours(thread)) continue;
             thread.join(10_000);
@@ -107,9 +109,11 @@ class ActdTest {
         }
     }
 
-    /** Those of Pekko and of the member; jetcd's client has its own. */
+    /** All but the shared threads of the JDK and of jetcd. */
     private static boolean ours(Thread thread) {
-        return thread.getName().startsWith("actd");
+        return !thread.getName()
+                .matches(
+                        "(ForkJoinPool|VirtualThread|Cleaner|CompletableFuture|process reaper|grpc-|vert|jetcd|globalEvent).*");
     }
 
     @Test
@@ -120,6 +124,30 @@ class ActdTest {
             var refused = assertThrows(StartException.class, () -> Actd.start(flags("m1", url, "m1=" + url)));
             assertTrue(String.valueOf(refused.getMessage()).contains("address already in use"), refused.getMessage());
         }
+    }
+
+    @Test
+    void memberOnRocksDb_keepsItsKeys_andRefusesTheOtherEngine() throws Exception {
+        var peer = "http://127.0.0.1:" + freePort();
+        var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
+        flags.put("backend", "rocksdb");
+        for (int life = 1; life <= 2; life++) {
+            try (var member = Actd.start(flags);
+                    var client = Client.builder()
+                            .endpoints(member.clientUrls().getFirst())
+                            .build()) {
+                var kv = client.getKVClient();
+                kv.compact(kv.put(bytes("k"), bytes("v")).get().getHeader().getRevision())
+                        .get();
+                client.getMaintenanceClient()
+                        .defragmentMember(member.clientUrls().getFirst())
+                        .get();
+                assertEquals(life, kv.get(bytes("k")).get().getKvs().getFirst().getVersion());
+            }
+        }
+        flags.put("backend", "leveldb");
+        var refused = assertThrows(StartException.class, () -> Actd.start(flags));
+        assertTrue(refused.getMessage().contains("--backend=rocksdb"), refused.getMessage());
     }
 
     @Test

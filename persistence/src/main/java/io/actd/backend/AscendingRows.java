@@ -1,5 +1,8 @@
 package io.actd.backend;
 
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

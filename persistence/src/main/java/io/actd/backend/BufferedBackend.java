@@ -3,6 +3,9 @@ package io.actd.backend;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.actd.environment.Failpoints;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.zip.CRC32C;

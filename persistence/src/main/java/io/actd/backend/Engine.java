@@ -1,6 +1,7 @@
 package io.actd.backend;
 
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,5 +1,9 @@
 package io.actd.backend;
 
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.RowCursor;
+import io.actd.environment.engine.WriteBatch;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -3,6 +3,9 @@ package io.actd.backend;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -167,8 +170,8 @@ public final class LevelDbBackend implements Backend {
         try {
             var iterator = db.iterator(options);
             iterator.seek(prefixed(bucket, from));
-            var end = to == null ? new byte[] {(byte) (bucket.prefix() + 1)} : prefixed(bucket, to);
-            var cursor = new PrefixCursor(iterator, bucket.prefix(), end);
+            var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : prefixed(bucket, to);
+            var cursor = new PrefixCursor(iterator, bucket.number(), end);
             opened = true;
             return cursor;
         } catch (DBException e) {
@@ -290,7 +293,7 @@ public final class LevelDbBackend implements Backend {
 
     private static byte[] prefixed(Bucket bucket, byte[] key) {
         var result = new byte[key.length + 1];
-        result[0] = bucket.prefix();
+        result[0] = bucket.number();
         System.arraycopy(key, 0, result, 1, key.length);
         return result;
     }

@@ -5,15 +5,27 @@ import java.io.IOException;
 import java.util.Optional;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.Options;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.WriteOptions;
 
 /** The libraries that can keep a store. A store stays with the one that made it. */
 public enum Library {
     /** Starts faster and needs less memory, but has native code only for Linux on x86-64. */
     LEVELDB("LevelDB") {
+        /** leveldbjni 1.8 sets up each kind of argument at its first use, and that is not thread-safe. So all are used here. */
         @Override
-        DB open(File directory, Options options) throws IOException {
-            return JniDBFactory.factory.open(directory, options);
+        synchronized DB open(File directory, Options options) throws IOException {
+            var db = JniDBFactory.factory.open(directory, options);
+            try (var nothing = db.createWriteBatch()) {
+                db.get(new byte[] {0}, new ReadOptions());
+                db.write(nothing, new WriteOptions().sync(true));
+                return db;
+            } catch (DBException e) {
+                db.close();
+                throw e;
+            }
         }
     },
     ROCKSDB("RocksDB") {

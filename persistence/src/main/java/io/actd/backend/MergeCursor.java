@@ -1,5 +1,6 @@
 package io.actd.backend;
 
+import io.actd.environment.engine.Backend;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

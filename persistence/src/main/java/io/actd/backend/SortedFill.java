@@ -1,6 +1,7 @@
 package io.actd.backend;
 
 import io.actd.environment.Disk;
+import io.actd.environment.engine.Bucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ public final class SortedFill {
     /** Adds a row, unless it does not come behind all others: then it returns false. */
     public boolean add(Bucket bucket, byte[] key, byte[] value) {
         var stored = new byte[1 + key.length + PUT_FIRST.length];
-        stored[0] = bucket.prefix();
+        stored[0] = bucket.number();
         System.arraycopy(key, 0, stored, 1, key.length);
         System.arraycopy(PUT_FIRST, 0, stored, 1 + key.length, PUT_FIRST.length);
         if (!isBehind(block.lastKey(), stored)) return false;

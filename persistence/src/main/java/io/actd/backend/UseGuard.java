@@ -1,5 +1,6 @@
 package io.actd.backend;
 
+import io.actd.environment.engine.BackendClosed;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

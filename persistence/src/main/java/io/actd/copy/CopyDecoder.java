@@ -1,6 +1,6 @@
 package io.actd.copy;
 
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Bucket;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;

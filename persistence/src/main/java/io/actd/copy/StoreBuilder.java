@@ -1,9 +1,9 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
-import io.actd.backend.WriteBatch;
 import io.actd.environment.Failpoints;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StoredMark;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StateMachine;
 import io.actd.state.StoredMark;

@@ -1,8 +1,8 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
 import io.actd.backend.Engine;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StoredMark;
 import io.actd.wal.WalRecovery;

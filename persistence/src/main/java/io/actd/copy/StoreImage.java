@@ -1,8 +1,8 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
 import io.actd.bbolt.BoltWriter;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.MvccStore;
 import io.actd.state.EtcdRows;
 import io.actd.state.StateMachine;

@@ -1,7 +1,7 @@
 package io.actd.mvcc;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.MvccStore.HashResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

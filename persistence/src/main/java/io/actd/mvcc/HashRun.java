@@ -1,7 +1,7 @@
 package io.actd.mvcc;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 

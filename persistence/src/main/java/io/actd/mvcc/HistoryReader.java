@@ -1,8 +1,8 @@
 package io.actd.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.MvccStore.HistoryPage;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.actd.mvcc;
 import com.google.protobuf.ByteString;
 
 /**
- * A range of keys as requests give it (spec §4): {@code end} empty is the single key, the one byte 00 is everything
+ * A range of keys as requests give it (spec store.md): {@code end} empty is the single key, the one byte 00 is everything
  * from {@code key} on, anything else is [key, end).
  */
 public record KeyRange(ByteString key, ByteString end) {

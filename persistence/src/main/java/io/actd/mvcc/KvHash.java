@@ -1,10 +1,10 @@
 package io.actd.mvcc;
 
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Bucket;
 import java.util.zip.CRC32C;
 
 /**
- * The hash of HashKV over history rows given in ascending order (spec §17.1, FM-75).
+ * The hash of HashKV over history rows given in ascending order (spec MT-15, FM-75).
  *
  * <p>The rules speak of <i>keep</i>: for every key its newest change at or below the hashed revision, unless that is a tombstone.
  * If keep is empty, no row is skipped for being absent from it.

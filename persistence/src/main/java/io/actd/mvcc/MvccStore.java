@@ -1,10 +1,10 @@
 package io.actd.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
@@ -315,7 +315,7 @@ public final class MvccStore {
     }
 
     /**
-     * HashKV (spec §17.1, FM-75): equal on all members at the same revision and compacted revision, whatever is
+     * HashKV (spec MT-15, FM-75): equal on all members at the same revision and compacted revision, whatever is
      * flushed or removed yet. At one of the last compacted revisions, the hash taken then (FM-76). Blocking I/O.
      *
      * @param atRevision 0: newest; less: before everything, as in etcd

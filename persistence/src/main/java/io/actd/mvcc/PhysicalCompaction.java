@@ -1,9 +1,9 @@
 package io.actd.mvcc;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.WriteBatch;
 import io.actd.environment.Failpoints;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.MvccStore.CompactionRun;
 import io.actd.mvcc.MvccStore.HashResult;
 import org.jspecify.annotations.Nullable;

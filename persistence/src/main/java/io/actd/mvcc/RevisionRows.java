@@ -1,6 +1,6 @@
 package io.actd.mvcc;
 
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.mvcc.Event;
 import java.io.IOException;

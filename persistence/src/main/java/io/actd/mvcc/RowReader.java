@@ -2,8 +2,8 @@ package io.actd.mvcc;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.actd.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.actd.state;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 
 /** How far the log is applied: the rows of bucket meta that every flush carries (spec FM-68). */
 final class AppliedMark {

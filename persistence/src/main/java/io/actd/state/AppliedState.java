@@ -1,9 +1,9 @@
 package io.actd.state;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.WriteBatch;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.MvccStore;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StateMachine.Options;

@@ -37,7 +37,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** Executes commands about users, roles and logins (spec §15). Writer thread. */
+/** Executes commands about users, roles and logins (spec auth.md). Writer thread. */
 final class AuthExecutor {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
     private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);

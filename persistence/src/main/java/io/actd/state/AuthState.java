@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Users, their roles and the rights of these roles, at one moment (spec §15). Immutable; a change makes a new one. */
+/** Users, their roles and the rights of these roles, at one moment (spec auth.md). Immutable; a change makes a new one. */
 public final class AuthState {
     /** The user that must exist, and the role that may do everything. */
     public static final String ROOT = "root";

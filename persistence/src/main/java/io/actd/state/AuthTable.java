@@ -1,7 +1,7 @@
 package io.actd.state;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.actd.raft.Membership;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Executes conf changes and the commands about members and versions (spec §16). */
+/** Executes conf changes and the commands about members and versions (spec cluster.md). */
 final class ClusterExecutor {
     private final ClusterTable cluster;
     private final Headers headers;

@@ -1,7 +1,7 @@
 package io.actd.state;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DowngradeInfo;
 import io.actd.protocol.api.Member;
@@ -164,16 +164,20 @@ final class ClusterTable implements MemberTable {
     }
 
     /**
-     * The storage version is that of the cluster, from 3.6 on (spec FM-68).
-     *
      * @throws IllegalStateException if this server does not know that version and must not apply what follows in the log
      */
     void setVersion(ServerVersion decided) {
         version = understood(decided);
         backend.put(Bucket.CLUSTER, CLUSTER_VERSION, Rows.ascii(decided.toString()));
-        if (decided.compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
-            storageVersion = decided.ofEtcd();
-            backend.put(Bucket.META, STORAGE_VERSION, Rows.ascii(decided.ofEtcd()));
+        storeStorageVersion();
+    }
+
+    /** The storage version is that of the cluster, from 3.6 on (spec FM-68). */
+    private void storeStorageVersion() {
+        var told = clusterVersion();
+        if (told != null && ServerVersion.parse(told).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
+            storageVersion = told;
+            backend.put(Bucket.META, STORAGE_VERSION, Rows.ascii(told));
         } else if (storageVersion != null) {
             storageVersion = null;
             backend.delete(Bucket.META, STORAGE_VERSION);
@@ -183,6 +187,7 @@ final class ClusterTable implements MemberTable {
     void setDowngradeInfo(DowngradeInfo info) {
         downgradeInfo = info;
         backend.put(Bucket.CLUSTER, DOWNGRADE, MemberJson.downgrade(info));
+        storeStorageVersion();
     }
 
     /** Spec OP-53. */

@@ -1,6 +1,6 @@
 package io.actd.state;
 
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.RevisionRows;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.lease.Lease;

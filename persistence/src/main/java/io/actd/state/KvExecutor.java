@@ -14,7 +14,7 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/** Executes puts, deletes and compactions (spec §5, §8, §10), also the ones inside a txn. Writer thread. */
+/** Executes puts, deletes and compactions (spec store.md), also the ones inside a txn. Writer thread. */
 final class KvExecutor {
     private final MvccStore store;
     private final LeaseTable leases;

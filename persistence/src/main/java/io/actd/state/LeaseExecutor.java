@@ -16,7 +16,7 @@ import io.actd.protocol.api.LeaseRevokeResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Executes lease commands (spec §12). */
+/** Executes lease commands (spec leases.md). */
 final class LeaseExecutor {
     /** Spec L-2. */
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;

@@ -1,8 +1,8 @@
 package io.actd.state;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.lease.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;

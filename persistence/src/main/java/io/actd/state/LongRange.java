@@ -97,7 +97,7 @@ public final class LongRange implements AutoCloseable {
 
     /**
      * The next part, made of stored pairs of about so many bytes; null at the end. Blocking I/O. Throws {@link
-     * io.actd.mvcc.ReadOvertaken} if it took too long, and {@link io.actd.backend.BackendClosed} if the store was
+     * io.actd.mvcc.ReadOvertaken} if it took too long, and {@link io.actd.environment.engine.BackendClosed} if the store was
      * replaced or closed meanwhile.
      */
     public @Nullable RangeResponse next(long storedBytes) {

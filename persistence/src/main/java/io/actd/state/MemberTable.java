@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Members of the cluster as applied (spec §16, FM-72, FM-73). Readable from any thread. */
+/** Members of the cluster as applied (spec cluster.md, FM-72, FM-73). Readable from any thread. */
 public interface MemberTable {
     /** Ascending by id as unsigned numbers (spec M-1). */
     List<Member> all();
@@ -31,8 +31,10 @@ public interface MemberTable {
     @Nullable
     ServerVersion version();
 
-    /** As clients are told it, e.g. {@code 3.7.0}; null until decided. */
+    /** As clients are told it, e.g. {@code 3.7.0}, or the target of a downgrade; null until decided. */
     default @Nullable String clusterVersion() {
+        var downgrade = downgradeInfo();
+        if (downgrade.getEnabled()) return downgrade.getTargetVersion();
         var version = version();
         return version == null ? null : version.ofEtcd();
     }

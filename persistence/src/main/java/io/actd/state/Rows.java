@@ -3,12 +3,12 @@ package io.actd.state;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
+import io.actd.environment.engine.Bucket;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 
-/** Keys and values of the small buckets (spec §5 of formats.md). */
+/** Keys and values of the small buckets (spec store.md of formats.md). */
 final class Rows {
     private static final byte[] FIRST = {};
 

@@ -1,10 +1,10 @@
 package io.actd.state;
 
-import io.actd.backend.Backend;
-import io.actd.backend.BackendClosed;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Environment;
 import io.actd.environment.Memory;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.BackendClosed;
 import io.actd.invariant.Invariant;
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
@@ -219,7 +219,7 @@ public final class StateMachine implements AutoCloseable {
         return state.mark.cut(state.backend) ? state.backend.beginFlush() : null;
     }
 
-    /** Answers a Range from the present state: no waiting for a read index here (spec §6). */
+    /** Answers a Range from the present state: no waiting for a read index here (spec store.md). */
     public Outcome range(RangeRequest request) {
         return answering(state -> state.executor.range(request));
     }

@@ -1,7 +1,7 @@
 package io.actd.state;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
 import io.actd.protocol.api.Member;
 import io.actd.raft.EntryId;
 import io.actd.raft.Membership;

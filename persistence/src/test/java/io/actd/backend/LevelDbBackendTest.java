@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.testkit.disk.SimulatedDisk;
 import java.io.File;
 import java.io.IOException;
@@ -276,7 +279,7 @@ final class LevelDbBackendTest {
         assumeTrue(library == Library.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
-        int lastBatch = endOfRecord(content, endOfRecord(content, 0));
+        int lastBatch = startOfLastBatch(content);
         for (int bit = 0; bit < lastBatch * Byte.SIZE; bit++) {
             var damaged = content.clone();
             damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
@@ -295,13 +298,18 @@ final class LevelDbBackendTest {
         assumeTrue(library == Library.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
-        int from = endOfRecord(content, endOfRecord(content, 0));
+        int from = startOfLastBatch(content);
         Arrays.fill(content, from + 9, endOfRecord(content, from), (byte) 0);
         Files.write(log, content);
         var backend = open();
         assertArrayEquals(bytes("2"), backend.get(Bucket.KEY, bytes("b")));
         assertNull(backend.get(Bucket.KEY, bytes("c")));
         backend.close();
+    }
+
+    /** The log begins with the empty batch that {@link Library#LEVELDB} writes when it opens a store. */
+    private static int startOfLastBatch(byte[] log) {
+        return endOfRecord(log, endOfRecord(log, endOfRecord(log, 0)));
     }
 
     private Path logOfThreeBatches() throws IOException {

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.actd.environment.Clock;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.backend.MemoryBackend;
-import io.actd.backend.WriteBatch;
 import io.actd.copy.StoreCopy.Slice;
 import io.actd.environment.Failpoints;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.raft.SnapshotMark;
+import io.actd.testkit.MemoryBackend;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
 import io.actd.backend.Engine;
-import io.actd.backend.MemoryBackend;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
+import io.actd.testkit.MemoryBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -5,14 +5,14 @@ import static io.actd.copy.Stores.mark;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.backend.Backend;
 import io.actd.backend.Engine;
-import io.actd.backend.WriteBatch;
 import io.actd.environment.Clock;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
 import io.actd.environment.Failpoints.Reached;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;

@@ -1,12 +1,12 @@
 package io.actd.copy;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
-import io.actd.backend.MemoryBackend;
-import io.actd.backend.WriteBatch;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.raft.Membership;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StoredMark;
+import io.actd.testkit.MemoryBackend;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.MemoryBackend;
 import io.actd.mvcc.StoreMember.Command;
 import io.actd.mvcc.StoreModel.Op;
+import io.actd.testkit.MemoryBackend;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

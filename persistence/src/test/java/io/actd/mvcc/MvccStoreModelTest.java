@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Backend;
 import io.actd.backend.LevelDbBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.environment.Clock;
 import io.actd.environment.SystemDisk;
+import io.actd.environment.engine.Backend;
 import io.actd.mvcc.StoreMember.Command;
 import io.actd.mvcc.StoreModel.Op;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.MemoryBackend;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Bucket;
-import io.actd.backend.MemoryBackend;
-import io.actd.backend.WriteBatch;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.StoreMember.Command;
 import io.actd.mvcc.StoreModel.Op;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.MemoryBackend;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +29,7 @@ final class MvccStoreTest {
 
     @Test
     void hashKv_givesTheReferenceHashes() {
-        // spec §17.1
+        // spec MT-15
         assertEquals(1084519789, Integer.toUnsignedLong(member.hash(1)));
         put("foo", "bar");
         assertEquals(3305255506L, Integer.toUnsignedLong(member.hash(2)));
@@ -85,7 +85,7 @@ final class MvccStoreTest {
 
     @Test
     void hashKvOfTheNewestRevision_isNotTheOneTakenAtACompactionToZero() {
-        // spec §17.1
+        // spec MT-15
         assertNull(member.store.compact(0));
         member.flush();
         member.compactAll();

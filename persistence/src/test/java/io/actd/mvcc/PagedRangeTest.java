@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.environment.Clock;
 import io.actd.environment.Failpoints;
 import io.actd.protocol.Refusal;
+import io.actd.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;

@@ -3,10 +3,10 @@ package io.actd.mvcc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Failpoints;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.MvccStore.CompactionRun;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -91,7 +91,7 @@ final class StoreModel {
         return newest;
     }
 
-    /** Spec §17.1. */
+    /** Spec MT-15. */
     int hash(long atRevision) {
         var keep = new HashSet<>(newestAt(atRevision).values());
         keep.removeIf(Change::deleted);

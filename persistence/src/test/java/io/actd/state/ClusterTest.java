@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Members and versions as applied state (spec §16, FM-19, FM-20, FM-42, FM-72, FM-73). */
+/** Members and versions as applied state (spec cluster.md, FM-19, FM-20, FM-42, FM-72, FM-73). */
 class ClusterTest {
     private static final long BIG = 0xfd422379fda50e48L; // above 2^63
 

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases as applied state (spec §12). */
+/** Leases as applied state (spec leases.md). */
 class LeaseTest {
     private final Machine machine = new Machine();
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
 import io.actd.environment.Environment;
@@ -32,6 +31,7 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
+import io.actd.testkit.MemoryBackend;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

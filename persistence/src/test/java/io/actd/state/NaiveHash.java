@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** HashKV straight from its definition (spec §17.1). */
+/** HashKV straight from its definition (spec MT-15). */
 final class NaiveHash {
     private record Change(long main, int sub, boolean deletes, KeyValue pair) {}
 

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Revisions, puts and deletes (spec §3, §5, §8). */
+/** Revisions, puts and deletes (spec store.md). */
 class PutAndDeleteTest {
     private final Machine machine = new Machine();
 
@@ -150,7 +150,7 @@ class PutAndDeleteTest {
     }
 
     @Test
-    void open_ended_delete_reaches_all_above() { // spec §4, K-1
+    void open_ended_delete_reaches_all_above() { // spec store.md, K-1
         machine.put("a", "1");
         machine.put("b", "2");
         machine.put("c", "3");
@@ -159,7 +159,7 @@ class PutAndDeleteTest {
     }
 
     @Test
-    void keys_order_as_unsigned_bytes() { // spec §4
+    void keys_order_as_unsigned_bytes() { // spec store.md
         machine.put(put("", "high").setKey(ByteString.copyFrom(new byte[] {(byte) 0xff})));
         machine.put("a", "low");
         assertEquals("low", machine.range(everything()).getKvs(0).getValue().toStringUtf8());

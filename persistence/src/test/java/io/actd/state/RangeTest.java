@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads (spec §4, §6). */
+/** Reads (spec store.md). */
 class RangeTest {
     private final Machine machine = new Machine();
 

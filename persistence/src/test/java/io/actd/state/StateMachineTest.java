@@ -111,7 +111,7 @@ class StateMachineTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void any_commands_answer_as_the_naive_store_does(long seed) { // spec §3 to §10, §12
+    void any_commands_answer_as_the_naive_store_does(long seed) { // spec store.md, leases.md
         var model = new NaiveStore();
         var commands = new RandomCommands(seed);
         for (int step = 0; step < 1500; step++) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 24);
     /** The number of seeds that are run twice; {@code ./soak} does it with 2400. */
-    private static final int TWICE = Integer.getInteger("simulation.twice", 2);
+    private static final int TWICE = Integer.getInteger("simulation.twice", 1);
 
     /** With this number of seeds, every kind of fault and every failpoint certainly occurs. */
     private static final int ALL_FAULTS = 2_400;

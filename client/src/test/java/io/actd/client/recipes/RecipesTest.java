@@ -30,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -85,6 +86,7 @@ class RecipesTest extends ServerTest {
     }
 
     @Test
+    @Tag("soak")
     void a_holder_that_was_away_for_longer_than_its_session_can_not_write_any_more() throws Exception {
         try (var cable = new Cable(server.url());
                 var away = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(2)))) {

@@ -1,7 +1,7 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Bucket;
 import io.actd.ctl.cli.Sizes;
+import io.actd.environment.engine.Bucket;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Backend;
 import io.actd.copy.StoreImage;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Progress;
+import io.actd.environment.engine.Backend;
 import io.actd.raft.Entry;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.ConfChanges;

@@ -1,8 +1,6 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Backend;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.MemoryBackend;
 import io.actd.ctl.cli.Failure;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;
@@ -89,11 +87,11 @@ record Founders(long self, long clusterId, List<Member> members) {
     }
 
     /** A store that holds only these members, as if the log of the new cluster had added them. */
-    Backend store() {
-        var engine = new MemoryBackend();
+    BufferedBackend store() {
         var environment = NewDataDir.ENVIRONMENT;
+        var buffer = new BufferedBackend(new NoEngine(), environment.failpoints());
         var state = StateMachine.open(
-                new BufferedBackend(engine, environment.failpoints()),
+                buffer,
                 environment,
                 new StateMachine.Options(self, clusterId, 0, 0),
                 revision -> ResponseHeader.getDefaultInstance());
@@ -102,8 +100,7 @@ record Founders(long self, long clusterId, List<Member> members) {
             var change = Payload.of(ConfChanges.bootstrap(member));
             state.apply(new Entry(TERM, ++index, Entry.Type.CONF_CHANGE, change));
         }
-        var flush = state.beginFlush();
-        if (flush != null) flush.run();
-        return engine;
+        state.beginFlush(); // adds the row with the applied index
+        return buffer;
     }
 }

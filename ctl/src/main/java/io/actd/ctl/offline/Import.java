@@ -1,7 +1,7 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Bucket;
 import io.actd.ctl.cli.Failure;
+import io.actd.environment.engine.Bucket;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StoredMark;
 import io.actd.wal.Wal;

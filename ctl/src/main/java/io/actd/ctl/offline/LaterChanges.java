@@ -1,12 +1,12 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.WriteBatch;
 import io.actd.ctl.backup.Target;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Progress;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.MvccStore;
 import io.actd.mvcc.RevisionRows;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;

@@ -1,10 +1,10 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
 import io.actd.backend.Engine;
 import io.actd.backend.SortedFill;
-import io.actd.backend.WriteBatch;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StoredMark;
 import java.io.IOException;

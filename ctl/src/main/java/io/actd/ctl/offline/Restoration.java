@@ -1,6 +1,6 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Bucket;
+import io.actd.environment.engine.Bucket;
 import io.actd.identity.History;
 import io.actd.mvcc.RevisionRows;
 import io.actd.raft.HardState;

@@ -1,9 +1,9 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Backend;
 import io.actd.backend.Engine;
 import io.actd.copy.StoreDirectories;
 import io.actd.ctl.cli.Failure;
+import io.actd.environment.engine.Backend;
 import io.actd.wal.Wal;
 import io.actd.wal.WalDamaged;
 import io.actd.wal.WalFailed;

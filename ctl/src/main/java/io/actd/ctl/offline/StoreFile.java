@@ -1,9 +1,9 @@
 package io.actd.ctl.offline;
 
-import io.actd.backend.Bucket;
 import io.actd.bbolt.BoltFile;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Progress;
+import io.actd.environment.engine.Bucket;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

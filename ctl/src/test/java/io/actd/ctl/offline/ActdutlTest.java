@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.backend.Bucket;
 import io.actd.backend.Engine;
 import io.actd.ctl.cli.Runner;
+import io.actd.environment.engine.Bucket;
 import io.actd.identity.DiskIdentity;
 import io.actd.state.StoredMark;
 import io.actd.wal.Wal;

@@ -29,6 +29,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -207,6 +208,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("soak")
     void serverAndBackup_mayBothStartAgain() throws Exception {
         save(Duration.ZERO); // no file comes or goes while the backup is copied
         awaitSaved(put("k", "1"));

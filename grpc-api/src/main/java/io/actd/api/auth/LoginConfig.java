@@ -10,6 +10,6 @@ import java.time.Duration;
  * @param bcryptCost work factor of password hashes, 4 to 31 (spec A-6)
  */
 public record LoginConfig(Tokens tokens, boolean certificates, int bcryptCost) {
-    /** The defaults of spec §18. */
+    /** The defaults of spec requests.md. */
     public static final LoginConfig DEFAULTS = new LoginConfig(new Tokens.Simple(Duration.ofMinutes(5)), false, 10);
 }

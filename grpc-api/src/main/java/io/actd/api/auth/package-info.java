@@ -1,4 +1,4 @@
-/** Authentication of callers, and checks of their rights (spec §15). */
+/** Authentication of callers, and checks of their rights (spec auth.md). */
 @NullMarked
 package io.actd.api.auth;
 

@@ -1,7 +1,7 @@
 package io.actd.api.call;
 
 import com.google.protobuf.Message;
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.Reads;
 import io.actd.door.Reply;
 import io.actd.protocol.Outcome;

@@ -3,7 +3,7 @@ package io.actd.api.call;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 

@@ -2,11 +2,10 @@ package io.actd.api.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,22 +13,23 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods by name, made from the generated service descriptors: every method they name is here, and answers
- * UNIMPLEMENTED until something better is put in its place.
+ * The methods by name, made from the generated service descriptors.
  *
  * <p>Fill it, then read it from any number of threads.
  */
 public final class MethodTable {
     private final ApiMetrics metrics;
+    private final Map<String, MethodDescriptor> missing = new HashMap<>();
     private final Map<String, Map<String, Method>> services = new HashMap<>();
 
     public MethodTable(List<ServiceDescriptor> services, ApiMetrics metrics) {
         this.metrics = metrics;
-        for (var service : services) {
-            var methods = new HashMap<String, Method>();
-            for (var method : service.getMethods()) methods.put(method.getName(), unavailable(method));
-            this.services.put(service.getFullName(), methods);
-        }
+        for (var service : services) service.getMethods().forEach(method -> missing.put(method.getFullName(), method));
+    }
+
+    /** @throws IllegalStateException if a method of the services has no handler */
+    public void requireComplete() {
+        if (!missing.isEmpty()) throw new IllegalStateException("no handler for " + missing.keySet());
     }
 
     /** A method no learner serves. */
@@ -41,7 +41,7 @@ public final class MethodTable {
     public <Q extends Message> void unary(
             String service, String method, Parser<Q> requests, boolean byLearners, Method.UnaryBody<Q> body) {
         var known = known(service, method, requests);
-        put(new Method.Unary<>(known.descriptor(), byLearners, known.counters(), requests, body));
+        put(new Method.Unary<>(known, byLearners, counters(known), requests, body));
     }
 
     /** A method with many answers to one request. No learner serves it. */
@@ -71,7 +71,7 @@ public final class MethodTable {
     public <Q extends Message, R extends Message> void stream(
             String service, String method, Parser<Q> requests, boolean byLearners, Method.StreamBody<Q, R> body) {
         var known = known(service, method, requests);
-        put(new Method.Streaming<>(known.descriptor(), byLearners, known.counters(), requests, body));
+        put(new Method.Streaming<>(known, byLearners, counters(known), requests, body));
     }
 
     /** The methods of a service by name, null if there is no such service. */
@@ -79,11 +79,10 @@ public final class MethodTable {
         return services.get(name);
     }
 
-    private Method known(String service, String method, Parser<?> requests) {
-        var methods = services.get(service);
-        var known = methods == null ? null : methods.get(method);
+    private MethodDescriptor known(String service, String method, Parser<?> requests) {
+        var known = missing.remove(service + "." + method);
         if (known == null) throw new IllegalArgumentException("no method " + service + "/" + method);
-        requireInput(known.descriptor(), requests);
+        requireInput(known, requests);
         return known;
     }
 
@@ -91,13 +90,6 @@ public final class MethodTable {
         var descriptor = method.descriptor();
         services.computeIfAbsent(descriptor.getService().getFullName(), any -> new HashMap<>())
                 .put(descriptor.getName(), method);
-    }
-
-    private Method unavailable(MethodDescriptor method) {
-        var text = "actd: " + method.getService().getName() + "." + method.getName() + " is not available yet";
-        var status = GrpcStatus.unimplemented(text);
-        var requests = DynamicMessage.getDefaultInstance(method.getInputType()).getParserForType();
-        return new Method.Unary<>(method, false, counters(method), requests, (request, call) -> call.fail(status));
     }
 
     private ApiMetrics.Rpc counters(MethodDescriptor method) {

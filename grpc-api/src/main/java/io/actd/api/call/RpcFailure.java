@@ -1,6 +1,6 @@
 package io.actd.api.call;
 
-import io.actd.backend.BackendClosed;
+import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.ReadOvertaken;
 import io.actd.protocol.Refusal;
 import java.io.Serial;

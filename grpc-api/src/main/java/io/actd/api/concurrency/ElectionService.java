@@ -26,7 +26,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** {@code v3electionpb.Election} (spec §14). */
+/** {@code v3electionpb.Election} (spec locks.md). */
 public final class ElectionService {
     static final String NOT_LEADER = "election: not leader";
 
@@ -146,7 +146,7 @@ public final class ElectionService {
                 .setStartRevision(from);
         return Source.single(WatchRequest.newBuilder().setCreateRequest(create).build())
                 .via(new WatchBridge(
-                        lines.member().watchHub(), check -> lines.access().refusal(caller, check)))
+                        lines.watches().watchHub(), check -> lines.access().refusal(caller, check)))
                 .takeWhile(response -> !response.getCanceled())
                 .mapConcat(ElectionService::events);
     }

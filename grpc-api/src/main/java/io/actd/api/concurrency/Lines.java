@@ -8,9 +8,10 @@ import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.service.Proposer;
+import io.actd.door.Proposals;
 import io.actd.door.ReadTask;
+import io.actd.door.Reads;
 import io.actd.door.Reply;
-import io.actd.member.MemberApi;
 import io.actd.mvcc.KeyRange;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
@@ -30,6 +31,7 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.state.Command;
 import io.actd.state.Identity;
 import io.actd.state.RequestChecks;
+import io.actd.watch.Watches;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -45,18 +47,26 @@ public final class Lines {
     /** Life of a lease that the server grants itself (spec LK-2). */
     private static final long LEASE_SECONDS = 60;
 
-    private final MemberApi member;
+    private final Reads member;
+    private final Proposals proposals;
+    private final Watches watches;
     private final Proposer proposer;
     private final Access access;
 
-    public Lines(MemberApi member, Proposer proposer, Access access) {
+    public Lines(Reads member, Proposals proposals, Watches watches, Proposer proposer, Access access) {
         this.member = member;
+        this.proposals = proposals;
+        this.watches = watches;
         this.proposer = proposer;
         this.access = access;
     }
 
-    MemberApi member() {
+    Reads member() {
         return member;
+    }
+
+    Watches watches() {
+        return watches;
     }
 
     Access access() {
@@ -155,12 +165,12 @@ public final class Lines {
     /** Deletes the key of a caller that left, if the caller still has the right to; else the key goes with its lease. */
     void giveUp(ByteString key, long createRevision, String user) {
         var header = RequestHeader.newBuilder()
-                .setID(member.nextRequestId())
+                .setID(proposals.nextRequestId())
                 .setUsername(user)
                 .setAuthRevision(now(user).authRevision());
         var txn = ifCreatedAt(createRevision, key).addSuccess(delete(key));
         var command = InternalRaftRequest.newBuilder().setHeader(header).setTxn(txn);
-        member.propose(Command.of(command.build()), outcome -> {});
+        proposals.propose(Command.of(command.build()), outcome -> {});
     }
 
     private Identity now(String user) {

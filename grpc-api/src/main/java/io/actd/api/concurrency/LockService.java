@@ -7,7 +7,7 @@ import io.actd.protocol.lock.LockResponse;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.lock.UnlockResponse;
 
-/** {@code v3lockpb.Lock} (spec §13). */
+/** {@code v3lockpb.Lock} (spec locks.md). */
 public final class LockService {
     private static final String SERVICE = "v3lockpb.Lock";
 

@@ -156,7 +156,7 @@ final class Turn {
             throw Lines.failure("context canceled");
         }
         waiting = mine;
-        older = new Deletion(lines.member().watchHub(), key, isThere);
+        older = new Deletion(lines.watches().watchHub(), key, isThere);
         return older;
     }
 

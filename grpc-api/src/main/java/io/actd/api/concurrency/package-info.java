@@ -1,5 +1,5 @@
 /**
- * Locks and elections (spec §13, §14). Both are lines of keys under a name, one key for each lease; the oldest key holds the lock
+ * Locks and elections (spec locks.md). Both are lines of keys under a name, one key for each lease; the oldest key holds the lock
  * or leads. A waiting caller costs nothing until the key before its own is deleted: {@link io.actd.api.concurrency.Turn}.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.actd.api.http;
 
-import io.actd.api.ApiMetrics;
-import io.actd.member.MemberApi;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.Reads;
 import io.actd.protocol.api.AlarmType;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 final class HealthPage {
     private static final Logger log = LoggerFactory.getLogger(HealthPage.class);
 
-    private final MemberApi member;
+    private final Reads member;
     private final ApiMetrics metrics;
     private final HealthReads reads;
 
-    HealthPage(MemberApi member, ApiMetrics metrics) {
+    HealthPage(Reads member, ApiMetrics metrics) {
         this.member = member;
         this.metrics = metrics;
         this.reads = new HealthReads(member);

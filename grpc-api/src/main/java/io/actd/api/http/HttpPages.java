@@ -1,10 +1,10 @@
 package io.actd.api.http;
 
-import io.actd.api.ApiConfig;
-import io.actd.api.ApiMetrics;
 import io.actd.api.auth.CommonName;
+import io.actd.api.config.ApiConfig;
 import io.actd.api.gateway.Gateway;
-import io.actd.member.MemberApi;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.Reads;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +22,7 @@ public final class HttpPages {
     private static final String MISTAKEN =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
-    private final MemberApi member;
+    private final Reads member;
     private final ApiConfig config;
     private final Materializer materializer;
     private final AccessRules access;
@@ -35,11 +35,7 @@ public final class HttpPages {
 
     /** @param gateway null if there is none */
     public HttpPages(
-            MemberApi member,
-            ApiConfig config,
-            ApiMetrics metrics,
-            Materializer materializer,
-            @Nullable Gateway gateway) {
+            Reads member, ApiConfig config, ApiMetrics metrics, Materializer materializer, @Nullable Gateway gateway) {
         this.gateway = gateway;
         this.certificatesAreUsers = config.login().certificates();
         this.openApi =

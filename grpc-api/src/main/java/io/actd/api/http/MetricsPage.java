@@ -1,6 +1,6 @@
 package io.actd.api.http;
 
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

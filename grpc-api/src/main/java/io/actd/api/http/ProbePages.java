@@ -1,7 +1,7 @@
 package io.actd.api.http;
 
-import io.actd.api.ApiMetrics;
-import io.actd.member.MemberApi;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.Reads;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.AlarmType;
 import java.util.ArrayList;
@@ -35,11 +35,11 @@ final class ProbePages {
         }
     }
 
-    private final MemberApi member;
+    private final Reads member;
     private final ApiMetrics metrics;
     private final Map<String, Map<String, Supplier<CompletionStage<String>>>> probes;
 
-    ProbePages(MemberApi member, ApiMetrics metrics) {
+    ProbePages(Reads member, ApiMetrics metrics) {
         this.member = member;
         this.metrics = metrics;
         var reads = new HealthReads(member);

@@ -1,7 +1,7 @@
 package io.actd.api.http2;
 
 import io.actd.api.call.Pending;
-import io.actd.api.limit.ClientLimits.Limit;
+import io.actd.api.metrics.Limit;
 import io.actd.api.rpc.Answers;
 import java.util.ArrayDeque;
 import java.util.HashMap;

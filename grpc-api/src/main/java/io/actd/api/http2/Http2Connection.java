@@ -1,6 +1,6 @@
 package io.actd.api.http2;
 
-import io.actd.api.limit.ClientLimits.Limit;
+import io.actd.api.metrics.Limit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.actd.api.limit;
 
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.metrics.Limit;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -12,30 +13,6 @@ import org.slf4j.LoggerFactory;
 /** Counts the connections of each address, and tells the operator whenever a client meets a limit. Thread-safe. */
 public final class ClientLimits {
     private static final Logger log = LoggerFactory.getLogger(ClientLimits.class);
-
-    /** Limits on a port that anybody may reach. */
-    public enum Limit {
-        /** Connections of one address. */
-        CONNECTIONS("a connection was refused: its address has too many"),
-        /** Open calls of one connection. */
-        CALLS("a call was refused: its connection has too many"),
-        /** Resets, pings and continuations a second ({@code idle-frames-per-second}). */
-        FRAMES("a connection was ended: it sent too many frames that do nothing"),
-        /** A connection without a sign of life. */
-        IDLE("a connection was ended: it was idle"),
-        /** Metadata of a call. */
-        METADATA("a call was refused: its metadata are wrong or too long"),
-        /** A request that does not come to its end, or for which there is no room. */
-        BODY("a call was refused: its request did not arrive"),
-        /** Bytes that wait in all connections together. */
-        MEMORY("a call was ended: too many bytes wait in the connections");
-
-        private final String message;
-
-        Limit(String message) {
-            this.message = message;
-        }
-    }
 
     /** The last line in the log about a limit. */
     private record Logged(Object client, long nanos) {}
@@ -78,6 +55,6 @@ public final class ClientLimits {
         var before = logged.get(limit);
         if (before != null && before.client.equals(client) && now - before.nanos < SILENT_NANOS) return;
         logged.put(limit, new Logged(client, now));
-        log.atWarn().addKeyValue("remote-addr", client).log(limit.message);
+        log.atWarn().addKeyValue("remote-addr", client).log(limit.message());
     }
 }

@@ -12,7 +12,7 @@ import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.api.limit.ClientLimits;
-import io.actd.api.limit.ClientLimits.Limit;
+import io.actd.api.metrics.Limit;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
 import io.actd.state.LongRange;

@@ -10,8 +10,9 @@ import io.actd.api.auth.SignedTokens;
 import io.actd.api.auth.Tokens;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
+import io.actd.door.Proposals;
 import io.actd.door.ReadTask;
-import io.actd.member.MemberApi;
+import io.actd.door.Reads;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
@@ -58,7 +59,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** {@code etcdserverpb.Auth} (spec §15). Changes go through the log; reads do not. */
+/** {@code etcdserverpb.Auth} (spec auth.md). Changes go through the log; reads do not. */
 public final class AuthService {
     private static final String SERVICE = "etcdserverpb.Auth";
 
@@ -77,15 +78,17 @@ public final class AuthService {
     private static final int NEW_CLUSTER_LOOKS = 100;
     private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
-    private final MemberApi member;
+    private final Reads member;
+    private final Proposals proposals;
     private final Proposer proposer;
     private final Access access;
     private final Passwords passwords;
     private final Tokens tokens;
     private final SecureRandom random = new SecureRandom();
 
-    public AuthService(MemberApi member, Proposer proposer, Access access, LoginConfig config) {
+    public AuthService(Reads member, Proposals proposals, Proposer proposer, Access access, LoginConfig config) {
         this.member = member;
+        this.proposals = proposals;
         this.proposer = proposer;
         this.access = access;
         this.passwords = new Passwords(config.bcryptCost());
@@ -276,7 +279,7 @@ public final class AuthService {
         command.setAuthenticate(InternalAuthenticateRequest.newBuilder()
                 .setName(request.getName())
                 .setSimpleToken(letters()));
-        member.propose(Command.of(command.build()), outcome -> {
+        proposals.propose(Command.of(command.build()), outcome -> {
             boolean changed = outcome instanceof Outcome.Refused refused
                     && (refused.refusal() == Refusal.AUTH_OLD_REVISION || refused.refusal() == Refusal.LEADER_CHANGED);
             if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);

@@ -5,8 +5,9 @@ import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
 import io.actd.door.MemberChange;
+import io.actd.door.Membership;
+import io.actd.door.Reads;
 import io.actd.door.Reply;
-import io.actd.member.MemberApi;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Member;
@@ -27,19 +28,21 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * {@code etcdserverpb.Cluster} (spec §16). Every answer lists the members as they are after the change, ascending by id
+ * {@code etcdserverpb.Cluster} (spec cluster.md). Every answer lists the members as they are after the change, ascending by id
  * (M-1), under revision 0 (M-12).
  */
 public final class ClusterService {
     private static final String SERVICE = "etcdserverpb.Cluster";
 
-    private final MemberApi member;
+    private final Reads member;
+    private final Membership membership;
     private final Access access;
     private final InstantSource clock;
 
     /** @param clock the time of day enters the ids of added members (spec OP-38) */
-    public ClusterService(MemberApi member, Access access, InstantSource clock) {
+    public ClusterService(Reads member, Membership membership, Access access, InstantSource clock) {
         this.member = member;
+        this.membership = membership;
         this.access = access;
         this.clock = clock;
     }
@@ -64,7 +67,7 @@ public final class ClusterService {
                 .addAllPeerURLs(urls)
                 .setIsLearner(request.getIsLearner())
                 .build();
-        member.changeMembers(new MemberChange.Add(added), then(call, members -> MemberAddResponse.newBuilder()
+        membership.changeMembers(new MemberChange.Add(added), then(call, members -> MemberAddResponse.newBuilder()
                 .setHeader(member.header(0))
                 .setMember(added)
                 .addAllMembers(members)
@@ -73,7 +76,7 @@ public final class ClusterService {
 
     private void remove(MemberRemoveRequest request, Call call) {
         if (access.refuses(call, AuthChecks::root)) return;
-        member.changeMembers(
+        membership.changeMembers(
                 new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
@@ -83,7 +86,7 @@ public final class ClusterService {
     /** The URLs are taken as they are (spec M-9). */
     private void update(MemberUpdateRequest request, Call call) {
         if (access.refuses(call, AuthChecks::root)) return;
-        member.changeMembers(
+        membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
                 then(call, members -> MemberUpdateResponse.newBuilder()
                         .setHeader(member.header(0))
@@ -93,7 +96,7 @@ public final class ClusterService {
 
     private void promote(MemberPromoteRequest request, Call call) {
         if (access.refuses(call, AuthChecks::root)) return;
-        member.changeMembers(
+        membership.changeMembers(
                 new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)

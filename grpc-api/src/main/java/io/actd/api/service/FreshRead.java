@@ -2,14 +2,14 @@ package io.actd.api.service;
 
 import io.actd.api.call.Call;
 import io.actd.door.ReadTask;
-import io.actd.member.MemberApi;
+import io.actd.door.Reads;
 import io.actd.protocol.Refusal;
 
 /**
  * Goes on with a call once everything committed before is applied here. If the leader changes meanwhile, the next one is asked,
  * once: clients repeat a range that is refused for that reason, but not a login.
  */
-record FreshRead(MemberApi member, Call call, Runnable then) implements ReadTask {
+record FreshRead(Reads member, Call call, Runnable then) implements ReadTask {
     @Override
     public void run() {
         try {

@@ -1,11 +1,11 @@
 package io.actd.api.service;
 
-import io.actd.api.ApiConfig;
-import io.actd.api.ApiMetrics;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
-import io.actd.member.MemberApi;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.Reads;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.CompactionRequest;
@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 public final class KvService {
     private static final String SERVICE = "etcdserverpb.KV";
 
-    private final MemberApi member;
+    private final Reads member;
     private final Proposer proposer;
     private final Access access;
     private final ApiMetrics metrics;
@@ -31,12 +31,7 @@ public final class KvService {
 
     /** @param encoding where large answers are encoded, so that the applier need not */
     public KvService(
-            MemberApi member,
-            Proposer proposer,
-            Access access,
-            ApiConfig config,
-            ApiMetrics metrics,
-            Executor encoding) {
+            Reads member, Proposer proposer, Access access, ApiConfig config, ApiMetrics metrics, Executor encoding) {
         this.metrics = metrics;
         this.member = member;
         this.proposer = proposer;

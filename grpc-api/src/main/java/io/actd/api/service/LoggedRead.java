@@ -1,11 +1,11 @@
 package io.actd.api.service;
 
 import io.actd.door.ReadTask;
-import io.actd.member.MemberApi;
+import io.actd.door.Reads;
 import io.actd.protocol.Refusal;
 
 /** A question that etcd puts into its log. If nobody leads, it ends as a write does (spec LM-1). */
-record LoggedRead(MemberApi member, ReadTask read) implements ReadTask {
+record LoggedRead(Reads member, ReadTask read) implements ReadTask {
     @Override
     public void run() {
         read.run();

@@ -1,11 +1,12 @@
 package io.actd.api.service;
 
-import io.actd.api.ApiConfig;
-import io.actd.api.ApiMetrics;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
-import io.actd.member.MemberApi;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.Membership;
+import io.actd.door.Reads;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
@@ -40,7 +41,8 @@ public final class MaintenanceService {
 
     private static final Logger log = LoggerFactory.getLogger(MaintenanceService.class);
 
-    private final MemberApi member;
+    private final Reads member;
+    private final Membership membership;
     private final ApiConfig config;
     private final Proposer proposer;
     private final Access access;
@@ -48,9 +50,15 @@ public final class MaintenanceService {
     private final AtomicBoolean defragmenting = new AtomicBoolean();
 
     public MaintenanceService(
-            MemberApi member, Proposer proposer, Access access, ApiConfig config, ApiMetrics metrics) {
+            Reads member,
+            Membership membership,
+            Proposer proposer,
+            Access access,
+            ApiConfig config,
+            ApiMetrics metrics) {
         this.metrics = metrics;
         this.member = member;
+        this.membership = membership;
         this.config = config;
         this.proposer = proposer;
         this.access = access;
@@ -214,7 +222,7 @@ public final class MaintenanceService {
     /** Only the leader itself does it (spec MT-12). */
     private void moveLeader(MoveLeaderRequest request, Call call) {
         if (access.refuses(call, AuthChecks::root)) return;
-        if (member.status().isLeader()) member.transferLeadership(request.getTargetID(), call);
+        if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
         else call.refuse(Refusal.NOT_LEADER);
     }
 }

@@ -3,8 +3,9 @@ package io.actd.api.service;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
+import io.actd.door.Proposals;
+import io.actd.door.Reads;
 import io.actd.door.Reply;
-import io.actd.member.MemberApi;
 import io.actd.member.SpaceAlarm;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
@@ -18,13 +19,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Turns requests into replicated commands: id, quota, size, proposal. */
 public final class Proposer {
-    private final MemberApi member;
+    private final Reads member;
+    private final Proposals proposals;
     private final Access access;
     private final int maxRequestBytes;
     private final AtomicBoolean raisingAlarm = new AtomicBoolean();
 
-    public Proposer(MemberApi member, Access access, int maxRequestBytes) {
+    public Proposer(Reads member, Proposals proposals, Access access, int maxRequestBytes) {
         this.member = member;
+        this.proposals = proposals;
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
     }
@@ -41,7 +44,7 @@ public final class Proposer {
     }
 
     private InternalRaftRequest.Builder command(Identity who) {
-        return InternalRaftRequest.newBuilder().setHeader(headerFor(who).setID(member.nextRequestId()));
+        return InternalRaftRequest.newBuilder().setHeader(headerFor(who).setID(proposals.nextRequestId()));
     }
 
     private static RequestHeader.Builder headerFor(Identity who) {
@@ -57,7 +60,7 @@ public final class Proposer {
     }
 
     private long freshLeaseId() {
-        long id = member.nextRequestId() & Long.MAX_VALUE;
+        long id = proposals.nextRequestId() & Long.MAX_VALUE;
         return id == 0 ? freshLeaseId() : id;
     }
 
@@ -93,7 +96,7 @@ public final class Proposer {
         var command = Command.of(request);
         if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(Refusal.REQUEST_TOO_LARGE));
         else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(Refusal.NO_SPACE));
-        else member.propose(command, reply);
+        else proposals.propose(command, reply);
     }
 
     /**
@@ -107,7 +110,7 @@ public final class Proposer {
         boolean alarmMissing =
                 refusal == Refusal.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
         if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
-            member.propose(SpaceAlarm.of(member), raised -> {
+            proposals.propose(SpaceAlarm.of(member, proposals), raised -> {
                 raisingAlarm.set(false);
                 reply.done(outcome);
             });

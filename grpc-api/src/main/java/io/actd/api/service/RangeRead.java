@@ -1,8 +1,8 @@
 package io.actd.api.service;
 
-import io.actd.api.ApiMetrics;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
 import io.actd.environment.Memory;

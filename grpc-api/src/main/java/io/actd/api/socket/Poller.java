@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.slf4j.Logger;
@@ -44,7 +45,12 @@ public final class Poller {
         }
         this.dispatcher =
                 system.dispatchers().lookup(system.settings().config().getString("pekko.io.tcp.selector-dispatcher"));
-        system.registerOnTermination(this::end);
+        try {
+            system.registerOnTermination(this::end);
+        } catch (RejectedExecutionException endedAlready) {
+            end();
+            throw endedAlready;
+        }
         dispatcher.execute(this::poll);
     }
 

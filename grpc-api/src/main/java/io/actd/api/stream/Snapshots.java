@@ -3,9 +3,9 @@ package io.actd.api.stream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.api.call.RpcFailure;
 import io.actd.copy.StoreImage;
+import io.actd.door.Reads;
 import io.actd.environment.Memory;
 import io.actd.environment.Memory.Holder;
-import io.actd.member.MemberApi;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.SnapshotResponse;
 import java.lang.ref.Cleaner;
@@ -75,7 +75,7 @@ final class Snapshots {
 
     private Snapshots() {}
 
-    static Source<SnapshotResponse, NotUsed> of(MemberApi member) {
+    static Source<SnapshotResponse, NotUsed> of(Reads member) {
         var reads = member.blockingExecutor();
         return Source.unfoldResourceAsync(
                         () -> {
@@ -90,7 +90,7 @@ final class Snapshots {
                 .mapError(BackpressureTimeoutException.class, e -> new RpcFailure(Refusal.DEADLINE_EXCEEDED));
     }
 
-    private static Sending open(MemberApi member) {
+    private static Sending open(Reads member) {
         var memory = member.memory().of(Holder.REPLIES);
         if (!memory.tryTake(HELD_BYTES)) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         StoreImage image = null;

@@ -4,8 +4,9 @@ import io.actd.api.auth.Access;
 import io.actd.api.call.Caller;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
+import io.actd.door.Leases;
 import io.actd.door.ReadTask;
-import io.actd.member.MemberApi;
+import io.actd.door.Reads;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -21,6 +22,7 @@ import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.state.AuthChecks;
 import io.actd.state.RequestChecks;
+import io.actd.watch.Watches;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -29,12 +31,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The streaming methods: Watch, LeaseKeepAlive, RangeStream, Snapshot, health Watch. */
 public final class Streams {
-    private final MemberApi member;
+    private final Reads member;
+    private final Leases leases;
+    private final Watches watches;
     private final Access access;
     private final int maxRequestBytes;
 
-    public Streams(MemberApi member, Access access, int maxRequestBytes) {
+    public Streams(Reads member, Leases leases, Watches watches, Access access, int maxRequestBytes) {
         this.member = member;
+        this.leases = leases;
+        this.watches = watches;
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
     }
@@ -49,7 +55,7 @@ public final class Streams {
 
     private Source<WatchResponse, NotUsed> watch(Source<WatchRequest, NotUsed> in, Caller caller) {
         var known = in.mapAsync(1, request -> onceKnown(caller, request));
-        return known.via(new WatchBridge(member.watchHub(), check -> access.refusal(caller, check)));
+        return known.via(new WatchBridge(watches.watchHub(), check -> access.refusal(caller, check)));
     }
 
     /** The request, as soon as this member knows the caller. */
@@ -71,7 +77,7 @@ public final class Streams {
         var refusal = access.refusal(caller, checks -> checks.writeAll(leaseId));
         if (refusal != null) return CompletableFuture.failedFuture(new RpcFailure(refusal));
         var answer = new CompletableFuture<LeaseKeepAliveResponse>();
-        member.keepAlive(leaseId, outcome -> {
+        leases.keepAlive(leaseId, outcome -> {
             switch (outcome) {
                 case Outcome.Ok ok -> answer.complete((LeaseKeepAliveResponse) ok.response());
                 case Outcome.Refused refused -> answer.completeExceptionally(new RpcFailure(refused.refusal()));

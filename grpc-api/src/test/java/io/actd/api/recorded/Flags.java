@@ -1,10 +1,10 @@
 package io.actd.api.recorded;
 
 import com.google.gson.JsonArray;
-import io.actd.api.ApiConfig;
 import io.actd.api.auth.LoginConfig;
 import io.actd.api.auth.SignedTokens;
 import io.actd.api.auth.Tokens;
+import io.actd.api.config.ApiConfig;
 import io.actd.testkit.Authority;
 import java.security.KeyPair;
 import java.time.Duration;

@@ -35,7 +35,8 @@ final class Recorded {
         try (var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
             lines.lines().forEach(line -> all.add(JsonParser.parseString(line).getAsJsonObject()));
         }
-        return all.stream()
+        // The scenarios that wait longest stand near the end, and should begin first.
+        return all.reversed().stream()
                 .map(scenario ->
                         DynamicTest.dynamicTest(scenario.get("name").getAsString(), () -> play.accept(scenario)));
     }

@@ -19,7 +19,7 @@ final class Faults {
         DISK_ERRORS("disk failing"),
         DISK_SLOW("disk slow"),
         DISK_LOST("disk lost"),
-        LOG_DAMAGED("bits turned over in logs and stores"),
+        LOG_DAMAGED("bits flipped in logs and stores"),
         CLOCK_JUMP("clock wrong"),
         WIPE("disk emptied"),
         REMOVE("member removed"),

@@ -10,14 +10,14 @@ class DifferentialIT {
     private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @ValueSource(longs = 1)
     void sameRequests_haveSameAnswers(long seed) {
         compare(seed);
     }
 
     @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {3, 4, 5})
+    @ValueSource(longs = {2, 3, 4, 5})
     void moreRequests_haveSameAnswers(long seed) {
         compare(seed);
     }

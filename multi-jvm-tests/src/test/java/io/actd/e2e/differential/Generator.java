@@ -180,7 +180,7 @@ final class Generator {
                 .build();
     }
 
-    /** Never asks for the compacted revision itself, because etcd may answer with a hash that it kept (spec §17.1). */
+    /** Never asks for the compacted revision itself, because etcd may answer with a hash that it kept (spec MT-15). */
     private HashKVRequest hash() {
         long revision =
                 switch (random.nextInt(4)) {

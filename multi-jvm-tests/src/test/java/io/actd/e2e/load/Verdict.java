@@ -99,7 +99,7 @@ public final class Verdict {
         return log.isEmpty() ? 1 : log.get(log.size() - 1).getKv().getModRevision();
     }
 
-    /** The correct HashKV at {@link #lastRevision} (spec §17.1). */
+    /** The correct HashKV at {@link #lastRevision} (spec MT-15). */
     public int hash() {
         return KvHash.of(model, compacted);
     }

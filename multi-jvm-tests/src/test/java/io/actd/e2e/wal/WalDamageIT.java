@@ -98,7 +98,7 @@ class WalDamageIT {
         ServerConfig config = copy();
         WalFile.flip(damaged(config), offset, (int) (offset % 8));
         startOrRefuse(config, offset, PUTS);
-        Counts.add("bits turned over in logs and stores", 1);
+        Counts.add("bits flipped in logs and stores", 1);
     }
 
     private static void startOrRefuse(ServerConfig config, long offset, int leastPuts) {

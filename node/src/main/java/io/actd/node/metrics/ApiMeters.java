@@ -1,8 +1,8 @@
 package io.actd.node.metrics;
 
-import io.actd.api.ApiMetrics;
 import io.actd.api.call.GrpcStatus;
-import io.actd.api.limit.ClientLimits;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.metrics.Limit;
 import io.actd.node.tracing.Tracing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class ApiMeters implements ApiMetrics {
     private final Family<Gauge> check;
     private final Family<Counter> checks;
     private final @Nullable Tracing tracing;
-    private final Map<ClientLimits.Limit, Counter> limits = new EnumMap<>(ClientLimits.Limit.class);
+    private final Map<Limit, Counter> limits = new EnumMap<>(Limit.class);
 
     /**
      * @param extensive keep handling times of every method
@@ -92,7 +92,7 @@ final class ApiMeters implements ApiMetrics {
         healthFailures = registry.counter("etcd_server_health_failures", "Times /health was bad.");
         check = registry.gauges("etcd_server_healthcheck", "Last result of a check.", "type", "name");
         var met = registry.counters("actd_client_limits_total", "Times that clients met a limit.", "limit");
-        for (var limit : ClientLimits.Limit.values()) {
+        for (var limit : Limit.values()) {
             limits.put(limit, met.with(limit.name().toLowerCase(Locale.ROOT)));
         }
         checks = registry.counters("etcd_server_healthchecks_total", "Results of a check.", "type", "name", "status");
@@ -141,7 +141,7 @@ final class ApiMeters implements ApiMetrics {
     }
 
     @Override
-    public void limited(ClientLimits.Limit limit) {
+    public void limited(Limit limit) {
         Objects.requireNonNull(limits.get(limit)).increment();
     }
 

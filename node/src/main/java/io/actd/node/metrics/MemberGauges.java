@@ -2,8 +2,8 @@ package io.actd.node.metrics;
 
 import io.actd.member.MemberApi;
 import io.actd.mvcc.Operations;
-import io.actd.node.Version;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.config.Version;
 import io.actd.state.MemberIds;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;

@@ -1,6 +1,6 @@
 package io.actd.node.metrics;
 
-import io.actd.api.ApiMetrics;
+import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.MemberMetrics;
 import io.actd.member.MemberApi;
 import io.actd.node.config.NodeConfig;

@@ -1,5 +1,6 @@
 package io.actd.node.run;
 
+import io.actd.api.ApiServer;
 import io.actd.backend.Engine;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
@@ -278,8 +279,12 @@ public final class Node {
         var early = opened.join();
         metrics.show(early);
         listeners.show(early);
-        var clients = listeners.prepareClients(early);
-        await(ready);
+        ApiServer.Prepared clients;
+        try {
+            clients = listeners.prepareClients(early);
+        } finally {
+            await(ready); // if the member has failed meanwhile, the operator needs that reason
+        }
         prepareStop();
         program.beforeServing(this::stop);
         listeners.openClients(clients);

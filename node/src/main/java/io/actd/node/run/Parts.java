@@ -2,12 +2,12 @@ package io.actd.node.run;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.api.ApiConfig;
 import io.actd.api.audit.AuditConfig;
+import io.actd.api.config.ApiConfig;
 import io.actd.member.MemberConfig;
-import io.actd.node.Version;
 import io.actd.node.config.Identity;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.config.Version;
 import io.actd.peer.PeerConfig;
 import io.actd.protocol.ServerVersion;
 import org.jspecify.annotations.Nullable;

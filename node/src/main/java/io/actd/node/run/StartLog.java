@@ -1,8 +1,8 @@
 package io.actd.node.run;
 
-import io.actd.node.Version;
 import io.actd.node.config.Identity;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.config.Version;
 import io.actd.node.flag.Url;
 import io.actd.state.MemberIds;
 import java.util.List;

@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** {@code raft ← persistence ← actors ← grpc-api ← node}, and five doors to the outside (architecture §1, §5). */
+/** {@code raft ← persistence ← actors ← grpc-api ← node}, and the doors to the outside (ARCHITECTURE.md). */
 class ArchitectureTest {
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -95,7 +95,7 @@ class ArchitectureTest {
 
     @Test
     void no_packages_go_in_circles() {
-        for (var part : List.of("io.actd.(*)..", "io.actd.api.(*)..", "io.actd.node.(*)..")) {
+        for (var part : List.of("io.actd.(*)..", "io.actd.(**)")) {
             SlicesRuleDefinition.slices()
                     .matching(part)
                     .should()

@@ -46,6 +46,7 @@ class CitedStatementsTest {
         var missing = new TreeSet<String>();
         int cited = 0;
         for (var file : sources(any -> true)) {
+            if (read(file).contains("pec §")) missing.add(file + " cites a section without its page");
             var sections = SECTION.matcher(read(file));
             while (sections.find()) {
                 cited++;

@@ -64,7 +64,7 @@ class InitialClusterTest {
     }
 
     @Test
-    void oneNameWithTwoUrls_isOneMember() throws Exception { // spec §2.2
+    void oneNameWithTwoUrls_isOneMember() throws Exception { // spec operations.md
         var cluster = cluster(
                 "--name=a",
                 "--initial-cluster=a=http://127.0.0.1:9,a=http://127.0.0.1:1,b=http://127.0.0.1:2",

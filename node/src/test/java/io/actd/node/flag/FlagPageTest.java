@@ -19,7 +19,7 @@ class FlagPageTest {
                 configuration file.
 
                 - **works**: as in etcd.
-                - **no effect**: accepted, but it tunes or checks something this server does not have.
+                - **no effect**: accepted, so that a configuration of etcd starts actd, too. The row says why.
                 - **refused**: accepted at its default only; any other value stops the start.
                 """);
         FlagTable.load().groups().forEach((title, flags) -> {

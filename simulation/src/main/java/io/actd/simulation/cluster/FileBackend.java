@@ -1,10 +1,10 @@
 package io.actd.simulation.cluster;
 
-import io.actd.backend.Backend;
-import io.actd.backend.Bucket;
-import io.actd.backend.MemoryBackend;
-import io.actd.backend.WriteBatch;
 import io.actd.environment.Disk;
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
+import io.actd.testkit.MemoryBackend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

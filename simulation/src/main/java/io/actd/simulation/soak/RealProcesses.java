@@ -22,39 +22,18 @@ import java.util.stream.Stream;
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
 final class RealProcesses {
-    private static final Duration PATIENCE = Duration.ofMinutes(30);
+    private static final Duration PATIENCE = Duration.ofHours(2);
     private static final Duration END_PATIENCE = Duration.ofSeconds(30);
 
-    private static final List<String> IN_FULL = List.of(
-            "mvn",
-            "-B",
-            "-Dfast",
-            "-pl",
-            "checkers,simulation",
-            "-am",
-            "test",
-            "-Dtest=MutantsTest,io.actd.simulation.SimulationTest,ScenariosTest,NemesisTest,LogDamageTest,ShrinkerTest,FailurePrinterTest,MuseumTest",
-            "-Dsurefire.failIfNoSpecifiedTests=false",
-            "-Dactd.windows=10000",
-            "-Dsimulation.seeds=2400",
-            "-Dsimulation.twice=2400",
-            "-Dsimulation.each=2",
-            "-Dsimulation.part=1",
-            "-Dleft.to.soak=nothing");
+    /** Every test of every module except {@code multi-jvm-tests}, which has its rounds. So no tagged test is left out. */
+    private static final String IN_FULL = """
+            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dleft.to.soak=nothing -Detcd="$(bench/get-etcd)" -Dactd.windows=10000 \
+            -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dstories.scale=8 -Djoin.rounds=50""";
 
-    /** The tests of the modules for Java and Pekko applications, with clusters that lose their leader or split. */
-    private static final List<String> FOR_JAVA = List.of(
-            "mvn",
-            "-B",
-            "-Dfast",
-            "-pl",
-            "client,junit5,pekko,pekko-persistence,examples",
-            "-am",
-            "verify",
-            "-Dtest=ClusterFaultTest",
-            "-Dsurefire.failIfNoSpecifiedTests=false",
-            "-Dleft.to.soak=nothing",
-            "-Dstories.scale=10");
+    /** The plug-ins for Pekko once more, with the newest Pekko and against etcd. */
+    private static final String PLUG_INS = """
+            mvn -B -Dfast -pl pekko-persistence -am verify -Dleft.to.soak=nothing -Dactd.etcd="$(bench/get-etcd)" -Dpekko.version=1.7.0 \
+            -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private final Path project;
     private final Path target;
@@ -111,12 +90,12 @@ final class RealProcesses {
     /** Runs those tests in full of which {@code ./check} runs only a part; true if they succeeded. */
     boolean testInFull() throws IOException {
         boolean ok = testInFull("tests", IN_FULL);
-        return testInFull("tests of clients", FOR_JAVA) && ok;
+        return testInFull("tests of plug-ins", PLUG_INS) && ok;
     }
 
-    private boolean testInFull(String what, List<String> command) throws IOException {
+    private boolean testInFull(String what, String command) throws IOException {
         var log = Files.createDirectories(target.resolve("soak")).resolve(what.replace(' ', '-') + ".log");
-        boolean ok = succeeds(command, log);
+        boolean ok = succeeds(List.of("sh", "-c", command), log);
         System.out.println(what + " in full: " + (ok ? "succeeded" : "FAILED, see " + log));
         return ok;
     }

@@ -35,8 +35,8 @@ public final class Soak {
 
             Simulations begin with clusters on disks that lie, and with members that go on with an empty disk. All stops if
             that goes unnoticed. Then a log of
-            64 KiB is cut at every byte, and each bit of it turned over. Then come the tests of which ./check plays a part: 2400
-            seeds twice, each story of etcd's history twice, and five times as many mutated histories.
+            64 KiB is cut at every byte, and each bit of it flipped. Then all tests of all modules run in full, also those that ./check
+            leaves out. That takes an hour or more on two cores, in addition to MINUTES.
             """;
     private static final int CONTROL_SEEDS = 40;
     private static final int IDENTITY_SEEDS = 300;
@@ -140,14 +140,14 @@ public final class Soak {
         var flips = damage.flips();
         var cuts = damage.cuts();
         System.out.printf(
-                "log: %d bits turned over were detected, %d harmless: all was there; %d cuts%n",
+                "log: %d bits flipped were detected, %d harmless: all was there; %d cuts%n",
                 flips.detected(), flips.harmless(), cuts.tried());
         flips.problems().forEach(System.out::println);
         cuts.problems().forEach(System.out::println);
         proof.add(
                 Proof.Environment.SIMULATED,
                 Map.of(
-                        "bits turned over in logs and stores",
+                        "bits flipped in logs and stores",
                         flips.detected() + flips.harmless(),
                         "logs cut",
                         cuts.tried(),
@@ -180,7 +180,7 @@ public final class Soak {
         counts.put("hours", tally.virtualSeconds() / 3600);
         counts.put("power lost", tally.powerLosses());
         counts.put("power lost everywhere", tally.faults(Kind.POWER_LOSS_OF_ALL));
-        counts.put("bits turned over in logs and stores", tally.faults(Kind.FLIPPED_BIT));
+        counts.put("bits flipped in logs and stores", tally.faults(Kind.FLIPPED_BIT));
         counts.put("disk full", tally.faults(Kind.DISK_FULL));
         counts.put("disk failing", tally.faults(Kind.DISK_ERRORS));
         counts.put("disk slow", tally.faults(Kind.SLOW_DISK));

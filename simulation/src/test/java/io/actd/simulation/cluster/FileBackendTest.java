@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.backend.Bucket;
-import io.actd.backend.WriteBatch;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.WriteBatch;
 import io.actd.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -82,6 +82,7 @@ class NemesisTest {
     }
 
     @Test
+    @Tag("soak")
     void cut_thatKeptMessagesFromArriving_counts() {
         assertEquals(Map.of(Kind.ISOLATE_INBOUND, 1), counted(new Fault(AT, Kind.ISOLATE_INBOUND, 1, LONG, 0)));
     }

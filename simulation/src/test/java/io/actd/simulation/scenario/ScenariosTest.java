@@ -26,8 +26,8 @@ class ScenariosTest {
     private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
     private static final Pattern NOT_PLAYED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
 
-    /** Every tenth scenario is run; {@code ./soak} runs them all. */
-    private static final int PART = Integer.getInteger("simulation.part", 10);
+    /** Every twentieth scenario is run; {@code ./soak} runs them all. */
+    private static final int PART = Integer.getInteger("simulation.part", 20);
 
     static List<String> played() {
         var names = Scenarios.names();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class RealProcessesTest {
     }
 
     @Test
+    @Tag("soak")
     void roundWithoutEnd_isAFailure_andGoneWhenTheNextOneBegins() throws IOException {
         script("exec 2>/dev/null\ntrap 'sleep 1; echo gone; exit' TERM\nwhile true; do sleep 0.1; done\n");
         assertFalse(new RealProcesses(project, Duration.ofSeconds(5)).play(ROUND));

@@ -1,4 +1,4 @@
-package io.actd.backend;
+package io.actd.environment.engine;
 
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -21,27 +21,22 @@ public enum Bucket {
     @SuppressWarnings("ImmutableEnumChecker") // the array is never written to
     private final byte[] bucketName;
 
-    private final byte prefix;
+    private final byte number;
 
-    Bucket(int prefix, String name) {
-        this.prefix = (byte) prefix;
+    Bucket(int number, String name) {
+        this.number = (byte) number;
         this.bucketName = name.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** First byte of the bucket's keys in an engine that has no buckets. It is stored, so it must never change. */
-    byte prefix() {
-        return prefix;
-    }
-
-    /** The number of the bucket in copies of the store, from 1 on; must never change. */
+    /** The number of the bucket in copies of the store, and the first byte of its keys in LevelDB. From 1 on; must never change. */
     public byte number() {
-        return prefix;
+        return number;
     }
 
     /** The bucket of that number, null if there is none. */
     public static @Nullable Bucket ofNumber(byte number) {
         for (var bucket : ALL) {
-            if (bucket.prefix == number) return bucket;
+            if (bucket.number == number) return bucket;
         }
         return null;
     }

@@ -1,4 +1,4 @@
-package io.actd.backend;
+package io.actd.environment.engine;
 
 import java.util.Arrays;
 import java.util.Iterator;
@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor over a sorted map in memory; rows whose value {@code visible} answers with null are passed over. */
-final class RowCursor<V> implements Backend.Cursor {
+public final class RowCursor<V> implements Backend.Cursor {
     private final ConcurrentNavigableMap<byte[], V> rows;
     private final byte @Nullable [] to;
     private final Function<V, byte @Nullable []> visible;
@@ -20,7 +20,7 @@ final class RowCursor<V> implements Backend.Cursor {
     private boolean closed;
 
     /** {@code onClose} runs once. */
-    RowCursor(
+    public RowCursor(
             ConcurrentNavigableMap<byte[], V> rows,
             byte[] from,
             byte @Nullable [] to,

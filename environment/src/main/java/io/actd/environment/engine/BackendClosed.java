@@ -1,4 +1,4 @@
-package io.actd.backend;
+package io.actd.environment.engine;
 
 /**
  * Thrown by calls to an engine that closes or is closed. If the store was replaced meanwhile, the same read works on the new
@@ -7,7 +7,7 @@ package io.actd.backend;
 public final class BackendClosed extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    BackendClosed() {
+    public BackendClosed() {
         super("the backend is closed");
     }
 }

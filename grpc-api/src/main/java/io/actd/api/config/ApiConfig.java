@@ -1,4 +1,4 @@
-package io.actd.api;
+package io.actd.api.config;
 
 import io.actd.api.audit.AuditConfig;
 import io.actd.api.auth.LoginConfig;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Settings of the API layer.
  *
  * @param serverVersion e.g. {@code 3.6.0} (spec MT-9)
- * @param maxRequestBytes largest encoded raft request (spec §18)
+ * @param maxRequestBytes largest encoded raft request (spec requests.md)
  * @param maxTxnOps limit of spec TX-2
  * @param quotaBytes effective space quota as Status shows it, 0 or less: none
  * @param maxConcurrentStreams per connection; {@link #MAX_STREAMS} at most, whatever is asked for
@@ -46,7 +46,7 @@ public record ApiConfig(
     /** Most calls open at once on one connection. */
     public static final int MAX_STREAMS = 16_384;
 
-    /** Bytes that a gRPC message may have beyond {@code maxRequestBytes} (spec §18). */
+    /** Bytes that a gRPC message may have beyond {@code maxRequestBytes} (spec requests.md). */
     private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
 
     public ApiConfig {
@@ -57,7 +57,7 @@ public record ApiConfig(
         hostWhitelist = Set.copyOf(hostWhitelist);
     }
 
-    /** The defaults of spec §18. */
+    /** The defaults of spec requests.md. */
     public static ApiConfig defaults(String serverVersion) {
         return new ApiConfig(
                 serverVersion,

@@ -1,5 +1,10 @@
-package io.actd.backend;
+package io.actd.testkit;
 
+import io.actd.environment.engine.Backend;
+import io.actd.environment.engine.BackendClosed;
+import io.actd.environment.engine.Bucket;
+import io.actd.environment.engine.RowCursor;
+import io.actd.environment.engine.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.actd.backend;
+package io.actd.environment.engine;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
-package io.actd.api;
+package io.actd.api.metrics;
 
-import io.actd.api.limit.ClientLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +86,7 @@ public interface ApiMetrics {
     default void probed(String type, String check, boolean success) {}
 
     /** A client met a limit. */
-    default void limited(ClientLimits.Limit limit) {}
+    default void limited(Limit limit) {}
 
     /** All metrics in Prometheus text form; if null, {@code /metrics} answers 404. */
     default @Nullable String exposition() {

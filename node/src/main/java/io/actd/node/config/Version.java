@@ -1,4 +1,4 @@
-package io.actd.node;
+package io.actd.node.config;
 
 import io.actd.protocol.ServerVersion;
 import java.util.Locale;
