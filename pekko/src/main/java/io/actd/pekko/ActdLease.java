@@ -11,6 +11,7 @@ import io.actd.client.StoreException;
 import io.actd.client.WatchListener;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActdLease extends Lease {
     private static final long RETRY_MILLIS = 500;
-    private static final String RESOLVER = "pekko.cluster.split-brain-resolver.lease-majority";
 
     /** @param ended completed when this acquisition is released or lost */
     private record Held(
@@ -45,10 +45,18 @@ public final class ActdLease extends Lease {
     private final ActdStore store;
     private final String key;
     private final Duration timeout;
-    /** How long the lease is kept after its owner was last told that it has it. */
-    private final Duration keep;
+    /** Null unless this is the lease of the split brain resolver. */
+    private final @Nullable ResolverRules resolver;
+
+    /** A node that borrows the lease writes this key. The owner then keeps the lease for longer. */
+    private final String loan;
 
     private long confirmedNanos; // guarded by this
+    private long knownLoan; // its mod revision; guarded by this
+
+    /** The key may be deleted at any moment, so the lease does not count as held. Guarded by this. */
+    private boolean releasing;
+
     private volatile @Nullable Held held;
     private CompletionStage<?> last = CompletableFuture.completedStage(null); // guarded by this
 
@@ -58,20 +66,8 @@ public final class ActdLease extends Lease {
         this.store = ActdStore.get(system);
         this.key = store.prefix() + "lease/" + settings.leaseName();
         this.timeout = settings.timeoutSettings().getOperationTimeout();
-        this.keep = keep(settings.leaseName(), system);
-    }
-
-    /**
-     * {@code release-after} for the lease of the split brain resolver, else zero. If the resolver still has the lease from an earlier
-     * split, it decides the next split with it, but releases it at the time set by the earlier one (Pekko 1.2.1 to 1.7.0). The other
-     * side could then get the lease, and both sides would go on.
-     */
-    private static Duration keep(String lease, ExtendedActorSystem system) {
-        var config = system.settings().config();
-        if (!config.hasPath(RESOLVER + ".release-after")) return Duration.ZERO;
-        var named = config.getString(RESOLVER + ".lease-name").trim();
-        boolean ofResolver = lease.equals(named.isEmpty() ? system.name() + "-pekko-sbr" : named);
-        return ofResolver ? config.getDuration(RESOLVER + ".release-after") : Duration.ZERO;
+        this.resolver = ResolverRules.of(settings.leaseName(), system);
+        this.loan = store.prefix() + "loan/" + settings.leaseName();
     }
 
     private synchronized boolean confirm(boolean owned) {
@@ -101,14 +97,38 @@ public final class ActdLease extends Lease {
         return inOrder(() -> {
             synchronized (this) {
                 var now = held;
-                if (now != null && now.session.isHeld()) {
+                if (now != null && !releasing && now.session.isHeld()) {
                     held = new Held(now.session, now.value, lost, now.ended);
                     return CompletableFuture.completedStage(confirm(true));
                 }
                 forget();
             }
-            return take(lost).thenApply(this::confirm);
+            var side = resolver == null ? Set.<String>of() : resolver.side();
+            long deadline = System.nanoTime() + timeout.toNanos();
+            return take(lost)
+                    .thenApply(this::confirm)
+                    .thenCompose(taken ->
+                            taken || side.isEmpty() ? CompletableFuture.completedStage(taken) : borrow(side, deadline));
         });
+    }
+
+    /** True if one of these nodes has the lease. {@link #checkLease} stays false, so the resolver asks again for its next decision. */
+    private CompletionStage<Boolean> borrow(Set<String> side, long deadline) {
+        var async = store.store().async();
+        return async.when().then(Op.get(key)).within(left(deadline)).commit().thenCompose(seen -> seen.got(0)
+                .first()
+                .filter(found -> side.contains(owner(found.asString())))
+                .map(found -> async.when(Keys.key(key).hasValue(found.value()))
+                        .then(Op.put(loan, settings.ownerName()))
+                        .repeatable()
+                        .within(left(deadline))
+                        .commit()
+                        .thenApply(Result.Committed::succeeded))
+                .orElse(CompletableFuture.completedStage(false)));
+    }
+
+    private static Duration left(long deadline) {
+        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
     /**
@@ -150,14 +170,13 @@ public final class ActdLease extends Lease {
     /** @param old the key that this owner wrote before it was restarted, to be replaced; null if there is none */
     private CompletionStage<Boolean> put(Session session, String value, @Nullable KeyValue old, long deadline) {
         var free = old == null ? Keys.key(key).isAbsent() : Keys.key(key).hasModRevision(old.modRevision());
-        var left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
         return store.store()
                 .async()
                 .when(free)
                 .then(Op.put(key, value).during(session))
                 .otherwise(Op.get(key))
                 .repeatable()
-                .within(left)
+                .within(left(deadline))
                 .commit()
                 .thenCompose(done -> {
                     if (done.succeeded()) return CompletableFuture.completedStage(true);
@@ -234,6 +253,8 @@ public final class ActdLease extends Lease {
     private synchronized void forget() {
         var last = held;
         held = null;
+        releasing = false;
+        knownLoan = 0;
         if (last != null) last.ended.complete(Done.getInstance());
     }
 
@@ -262,9 +283,7 @@ public final class ActdLease extends Lease {
             Held mine;
             synchronized (this) {
                 mine = held;
-                // The resolver asks again every second.
-                if (mine != null && System.nanoTime() - confirmedNanos < keep.toNanos())
-                    return CompletableFuture.completedStage(false);
+                if (mine != null && resolver != null) return releaseIfUnused(mine, resolver.keep());
                 forget();
             }
             if (mine == null) return CompletableFuture.completedStage(true);
@@ -275,9 +294,40 @@ public final class ActdLease extends Lease {
         });
     }
 
+    /** After false, the resolver asks again every second. */
+    private synchronized CompletionStage<Boolean> releaseIfUnused(Held mine, Duration keep) {
+        if (!releasing && System.nanoTime() - confirmedNanos < keep.toNanos())
+            return CompletableFuture.completedStage(false);
+        releasing = true;
+        return store.store()
+                .async()
+                .when(Keys.key(key).hasValue(mine.value), Keys.key(loan).hasModRevision(knownLoan))
+                .then(Op.delete(key), Op.delete(loan))
+                .otherwise(Op.get(key), Op.get(loan))
+                .repeatable()
+                .within(timeout)
+                .commit()
+                .thenApply(done -> released(mine, done));
+    }
+
+    private synchronized boolean released(Held mine, Result.Committed done) {
+        releasing = false;
+        if (done.succeeded()
+                || done.got(0)
+                        .first()
+                        .filter(found -> found.asString().equals(mine.value))
+                        .isEmpty()) {
+            forget();
+            return true;
+        }
+        knownLoan = done.got(1).first().map(KeyValue::modRevision).orElse(0L);
+        confirmedNanos = System.nanoTime();
+        return false;
+    }
+
     @Override
     public synchronized boolean checkLease() {
         var now = held;
-        return confirm(now != null && now.session.isHeld());
+        return confirm(now != null && !releasing && now.session.isHeld());
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
@@ -95,6 +96,30 @@ class LeaseIT {
         while (!done(lease.release())) LockSupport.parkNanos(10_000_000);
         assertTrue(System.nanoTime() - decided >= TimeUnit.SECONDS.toNanos(1), "released too early");
         assertTrue(done(lease(two, "orders-pekko-sbr", "minority").acquire()));
+    }
+
+    @Test
+    void the_resolver_of_the_same_side_borrows_the_lease_and_its_owner_keeps_it_longer(ActdCluster cluster)
+            throws Exception {
+        one.terminate();
+        var settings =
+                "actd { prefix = side, lease.lease-operation-timeout = 10s }, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
+        one = Systems.start(cluster.endpoints(), settings);
+        two.terminate();
+        two = Systems.start(cluster.endpoints(), settings);
+        var owner =
+                lease(one, "orders-pekko-sbr", Cluster.get(one).selfAddress().hostPort());
+        var leader = lease(two, "orders-pekko-sbr", "leader");
+        assertTrue(done(owner.acquire()));
+        assertFalse(done(leader.acquire()), "they are not in one cluster yet");
+
+        Join.cluster(one);
+        Join.cluster(two);
+        acquireSoon(leader);
+        assertFalse(leader.checkLease());
+        assertFalse(done(owner.release()));
+        assertTrue(owner.checkLease());
+        assertTrue(done(owner.release()));
     }
 
     @Test
