@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActdLease extends Lease {
     private static final long RETRY_MILLIS = 500;
+    private static final CompletionStage<Boolean> NO = CompletableFuture.completedStage(false);
 
     /** @param ended completed when this acquisition is released or lost */
     private record Held(
@@ -48,14 +50,15 @@ public final class ActdLease extends Lease {
     /** Null unless this is the lease of the split brain resolver. */
     private final @Nullable ResolverRules resolver;
 
-    /** A node that borrows the lease writes this key. The owner then keeps the lease for longer. */
+    /** The key with the name of the last node that has borrowed the lease. Only its side may take the lease while the key exists. */
     private final String loan;
 
     private long confirmedNanos; // guarded by this
-    private long knownLoan; // its mod revision; guarded by this
+    /** The value of this node's loan; null if it has none. */
+    private volatile @Nullable String borrowed;
 
-    /** The key may be deleted at any moment, so the lease does not count as held. Guarded by this. */
-    private boolean releasing;
+    /** The resolver calls {@link #checkLease} when it decides, and may ask for the lease seconds later. */
+    private volatile Set<String> sideAtDecision = Set.of();
 
     private volatile @Nullable Held held;
     private CompletionStage<?> last = CompletableFuture.completedStage(null); // guarded by this
@@ -97,34 +100,54 @@ public final class ActdLease extends Lease {
         return inOrder(() -> {
             synchronized (this) {
                 var now = held;
-                if (now != null && !releasing && now.session.isHeld()) {
+                if (now != null && now.session.isHeld()) {
                     held = new Held(now.session, now.value, lost, now.ended);
                     return CompletableFuture.completedStage(confirm(true));
                 }
                 forget();
             }
-            var side = resolver == null ? Set.<String>of() : resolver.side();
             long deadline = System.nanoTime() + timeout.toNanos();
-            return take(lost)
-                    .thenApply(this::confirm)
-                    .thenCompose(taken ->
-                            taken || side.isEmpty() ? CompletableFuture.completedStage(taken) : borrow(side, deadline));
+            return (resolver == null ? take(lost, deadline) : takeOrBorrow(resolver.side(), lost, deadline))
+                    .thenApply(this::confirm);
         });
     }
 
-    /** True if one of these nodes has the lease. {@link #checkLease} stays false, so the resolver asks again for its next decision. */
-    private CompletionStage<Boolean> borrow(Set<String> side, long deadline) {
-        var async = store.store().async();
-        return async.when().then(Op.get(key)).within(left(deadline)).commit().thenCompose(seen -> seen.got(0)
-                .first()
-                .filter(found -> side.contains(owner(found.asString())))
-                .map(found -> async.when(Keys.key(key).hasValue(found.value()))
-                        .then(Op.put(loan, settings.ownerName()))
+    private CompletionStage<Boolean> takeOrBorrow(Set<String> side, Consumer<Optional<Throwable>> lost, long deadline) {
+        side.retainAll(sideAtDecision);
+        side.add(settings.ownerName());
+        Predicate<KeyValue> ours = found -> side.contains(owner(found.asString()));
+        return read(loan, deadline)
+                .thenCompose(lent -> lent.stream().allMatch(ours) ? take(lost, deadline) : NO)
+                .thenCompose(taken -> taken
+                        ? CompletableFuture.completedStage(true)
+                        : read(key, deadline).thenCompose(owned -> owned.filter(ours)
+                                .map(found -> borrow(found, deadline))
+                                .orElse(NO)));
+    }
+
+    /** {@link #checkLease} stays false, so the resolver asks again for its next decision. */
+    private CompletionStage<Boolean> borrow(KeyValue owned, long deadline) {
+        var value = newValue();
+        borrowed = value;
+        return store.session()
+                .thenCompose(session -> store.store()
+                        .async()
+                        .when(Keys.key(key).hasModRevision(owned.modRevision()))
+                        .then(Op.put(loan, value).during(session))
                         .repeatable()
                         .within(left(deadline))
-                        .commit()
-                        .thenApply(Result.Committed::succeeded))
-                .orElse(CompletableFuture.completedStage(false)));
+                        .commit())
+                .thenApply(Result.Committed::succeeded);
+    }
+
+    private CompletionStage<Optional<KeyValue>> read(String name, long deadline) {
+        return store.store()
+                .async()
+                .when()
+                .then(Op.get(name))
+                .within(left(deadline))
+                .commit()
+                .thenApply(seen -> seen.got(0).first());
     }
 
     private static Duration left(long deadline) {
@@ -135,17 +158,16 @@ public final class ActdLease extends Lease {
      * Takes the lease if it is free. If the store answers after the time-out, the lease is released, because the caller has
      * failed.
      */
-    private CompletionStage<Boolean> take(Consumer<Optional<Throwable>> lost) {
+    private CompletionStage<Boolean> take(Consumer<Optional<Throwable>> lost, long deadline) {
         var answer = new CompletableFuture<Boolean>();
         var decided = new AtomicBoolean(); // by the store or by the time-out
-        var value = settings.ownerName() + "\n" + UUID.randomUUID();
-        long deadline = System.nanoTime() + timeout.toNanos();
+        var value = newValue();
         store.session()
                 .thenCompose(session -> put(session, value, null, deadline).thenAccept(taken -> {
                     if (!taken) {
                         answer.complete(false);
                     } else if (decided.getAndSet(true)) {
-                        giveBack(session, value);
+                        giveBack(session, key, value);
                     } else {
                         var mine = new Held(session, value, lost, new CompletableFuture<>());
                         held = mine;
@@ -155,10 +177,10 @@ public final class ActdLease extends Lease {
                 }))
                 .exceptionally(failure -> {
                     answer.completeExceptionally(new LeaseException(key + ": " + failure));
-                    store.session().thenAccept(session -> giveBack(session, value));
+                    store.session().thenAccept(session -> giveBack(session, key, value));
                     return null;
                 });
-        CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(left(deadline).toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     if (!decided.getAndSet(true))
                         answer.completeExceptionally(
@@ -188,6 +210,10 @@ public final class ActdLease extends Lease {
                             ? put(session, value, found.get(), deadline)
                             : CompletableFuture.completedStage(false);
                 });
+    }
+
+    private String newValue() {
+        return settings.ownerName() + "\n" + UUID.randomUUID();
     }
 
     private static String owner(String value) {
@@ -253,26 +279,24 @@ public final class ActdLease extends Lease {
     private synchronized void forget() {
         var last = held;
         held = null;
-        releasing = false;
-        knownLoan = 0;
         if (last != null) last.ended.complete(Done.getInstance());
     }
 
-    private CompletionStage<Result.Committed> delete(String value) {
+    private CompletionStage<Result.Committed> delete(String name, String value) {
         return store.store()
                 .async()
-                .when(Keys.key(key).hasValue(value))
-                .then(Op.delete(key))
+                .when(Keys.key(name).hasValue(value))
+                .then(Op.delete(name))
                 .repeatable()
                 .within(timeout)
                 .commit();
     }
 
     /** Deletes the key, and tries again until that is done or the session has ended, which also deletes the key. */
-    private void giveBack(Session session, String value) {
+    private void giveBack(Session session, String name, String value) {
         if (!session.isHeld()) return;
-        delete(value).exceptionally(failure -> {
-            retry(() -> giveBack(session, value));
+        delete(name, value).exceptionally(failure -> {
+            retry(() -> giveBack(session, name, value));
             return null;
         });
     }
@@ -283,51 +307,27 @@ public final class ActdLease extends Lease {
             Held mine;
             synchronized (this) {
                 mine = held;
-                if (mine != null && resolver != null) return releaseIfUnused(mine, resolver.keep());
+                // The resolver asks again every second.
+                if (resolver != null
+                        && (mine != null || borrowed != null)
+                        && System.nanoTime() - confirmedNanos < resolver.keep().toNanos()) return NO;
+                var lent = borrowed;
+                if (lent != null) store.session().thenAccept(session -> giveBack(session, loan, lent));
+                borrowed = null;
                 forget();
             }
             if (mine == null) return CompletableFuture.completedStage(true);
-            return delete(mine.value).thenApply(done -> true).exceptionallyCompose(failure -> {
-                giveBack(mine.session, mine.value);
+            return delete(key, mine.value).thenApply(done -> true).exceptionallyCompose(failure -> {
+                giveBack(mine.session, key, mine.value);
                 return CompletableFuture.failedStage(new LeaseException(key + ": " + failure));
             });
         });
     }
 
-    /** After false, the resolver asks again every second. */
-    private synchronized CompletionStage<Boolean> releaseIfUnused(Held mine, Duration keep) {
-        if (!releasing && System.nanoTime() - confirmedNanos < keep.toNanos())
-            return CompletableFuture.completedStage(false);
-        releasing = true;
-        return store.store()
-                .async()
-                .when(Keys.key(key).hasValue(mine.value), Keys.key(loan).hasModRevision(knownLoan))
-                .then(Op.delete(key), Op.delete(loan))
-                .otherwise(Op.get(key), Op.get(loan))
-                .repeatable()
-                .within(timeout)
-                .commit()
-                .thenApply(done -> released(mine, done));
-    }
-
-    private synchronized boolean released(Held mine, Result.Committed done) {
-        releasing = false;
-        if (done.succeeded()
-                || done.got(0)
-                        .first()
-                        .filter(found -> found.asString().equals(mine.value))
-                        .isEmpty()) {
-            forget();
-            return true;
-        }
-        knownLoan = done.got(1).first().map(KeyValue::modRevision).orElse(0L);
-        confirmedNanos = System.nanoTime();
-        return false;
-    }
-
     @Override
     public synchronized boolean checkLease() {
+        if (resolver != null) sideAtDecision = resolver.side();
         var now = held;
-        return confirm(now != null && !releasing && now.session.isHeld());
+        return confirm(now != null && now.session.isHeld());
     }
 }

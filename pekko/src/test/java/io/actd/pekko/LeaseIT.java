@@ -99,7 +99,7 @@ class LeaseIT {
     }
 
     @Test
-    void the_resolver_of_the_same_side_borrows_the_lease_and_its_owner_keeps_it_longer(ActdCluster cluster)
+    void the_resolver_of_the_same_side_borrows_the_lease_and_keeps_other_sides_out(ActdCluster cluster)
             throws Exception {
         one.terminate();
         var settings =
@@ -113,13 +113,18 @@ class LeaseIT {
         assertTrue(done(owner.acquire()));
         assertFalse(done(leader.acquire()), "they are not in one cluster yet");
 
-        Join.cluster(one);
-        Join.cluster(two);
-        acquireSoon(leader);
+        for (var system : new ActorSystem[] {one, two})
+            Join.cluster(system).toCompletableFuture().get();
+        assertFalse(done(leader.acquire()), "it has decided while it did not reach the owner");
         assertFalse(leader.checkLease());
-        assertFalse(done(owner.release()));
-        assertTrue(owner.checkLease());
+        assertTrue(done(leader.acquire()));
+        assertFalse(leader.checkLease());
+
         assertTrue(done(owner.release()));
+        var stranger = lease(one, "orders-pekko-sbr", "stranger");
+        assertFalse(done(stranger.acquire()));
+        assertTrue(done(leader.release()));
+        acquireSoon(stranger);
     }
 
     @Test
