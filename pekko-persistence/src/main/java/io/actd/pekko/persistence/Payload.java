@@ -16,7 +16,7 @@ import org.apache.pekko.serialization.Serializers;
  * @param time when it was written, in milliseconds since 1970
  * @param tag of a durable state; empty for none
  * @param serializer id of the serializer in the actor system's configuration; 0 if there is no object
- * @param revision of a durable state; 0 for snapshots, and in layout 1
+ * @param revision that the writer gave a durable state; 0 for snapshots, and in layout 1
  * @param writer the random id of the plug-in that wrote a durable state
  */
 record Payload(long time, String tag, int serializer, String manifest, Bytes object, long revision, long writer) {

@@ -35,7 +35,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
 /**
- * Durable state. Each id has one key, which is never deleted, so that Pekko's revision of the state survives a delete.
+ * Durable state. Each id has one key, which is never deleted, so its version in the store is Pekko's revision of the state.
  * Offsets of changes are revisions of the store. If a state changes several times before a reader gets to it, the reader sees
  * only the newest value.
  */
@@ -66,7 +66,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
             var payload = Payload.of(found.get().value());
             Optional<Object> state =
                     payload.isNothing() ? Optional.empty() : Optional.of(payload.object(serialization));
-            return new GetObjectResult<>(state, revision(found.get(), payload));
+            return new GetObjectResult<>(state, found.get().version());
         });
     }
 
@@ -88,19 +88,21 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         return getObject(id).thenCompose(found -> deleteObject(id, found.revision() + 1));
     }
 
-    /** In layout 1 the key's version was the revision. */
-    private static long revision(KeyValue state, Payload payload) {
-        return payload.revision() == 0 ? state.version() : payload.revision();
+    /**
+     * If a command has waited behind a delete, Pekko 1.2.1 to 1.7.0 use the revision of that delete again. From then on, the actor
+     * counts behind the key's version.
+     */
+    private boolean continuesOwn(Payload old, long revision) {
+        return old.writer() == writer
+                && (revision == old.revision() + 1 || (old.isNothing() && revision <= old.revision()));
     }
 
     /** @param change makes the new payload from the tag of the stored one */
     private CompletionStage<Done> write(String id, long revision, Function<String, Payload> change) {
         return inOrder.then(id, () -> store.get(states + id).thenCompose(found -> {
             var old = found.map(state -> Payload.of(state.value())).orElse(Payload.none(""));
-            long stored = found.map(state -> revision(state, old)).orElse(0L);
-            // If a command has waited behind a delete, Pekko 1.2.1 to 1.7.0 use the revision of that delete again.
-            boolean afterOwnDelete = old.isNothing() && old.writer() == writer && revision <= stored;
-            if (revision != stored + 1 && !afterOwnDelete) {
+            long stored = found.map(KeyValue::version).orElse(0L);
+            if (revision != stored + 1 && !continuesOwn(old, revision)) {
                 throw new ConcurrentModificationException(
                         "revision " + revision + " of " + id + " does not follow what is stored, revision " + stored);
             }
@@ -153,10 +155,10 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                     if (!payload.tag().equals(tag)) return Optional.empty();
                     return Optional.of(
                             payload.isNothing()
-                                    ? new DeletedDurableState<>(id, revision(state, payload), offset, payload.time())
+                                    ? new DeletedDurableState<>(id, state.version(), offset, payload.time())
                                     : new UpdatedDurableState<>(
                                             id,
-                                            revision(state, payload),
+                                            state.version(),
                                             payload.object(serialization),
                                             offset,
                                             payload.time()));

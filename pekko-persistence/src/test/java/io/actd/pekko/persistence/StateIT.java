@@ -88,7 +88,10 @@ class StateIT {
         var other = new StateStore((ExtendedActorSystem) system);
         assertThrows(ExecutionException.class, () -> get(other.upsertObject("again", 2, "stale", "")));
         get(store.upsertObject("again", 2, "two", ""));
-        assertEquals(2, get(other.getObject("again")).revision());
+        assertThrows(
+                ExecutionException.class, () -> get(other.upsertObject("again", 3, "has seen only the delete", "")));
+        get(store.upsertObject("again", 3, "three", ""));
+        get(other.upsertObject("again", get(other.getObject("again")).revision() + 1, "moved", ""));
     }
 
     /** Pekko's API for Java lacks this effect. */
