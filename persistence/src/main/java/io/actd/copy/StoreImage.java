@@ -122,7 +122,7 @@ public final class StoreImage implements AutoCloseable {
             if (bucket == Bucket.KEY) continue;
             rehearsal.bucket(bucket.bucketName());
             try (var rows = view.scan(bucket, FIRST, null)) {
-                while (rows.next()) rehearsal.row(rows.key(), EtcdRows.value(bucket, rows.key(), rows.value()));
+                while (rows.next()) rehearsal.row(rows.key(), EtcdRows.value(view, bucket, rows.key(), rows.value()));
             }
         }
         return rehearsal.pages();
@@ -171,7 +171,7 @@ public final class StoreImage implements AutoCloseable {
                 written = true;
             }
         } else if (current.next()) {
-            writer.row(current.key(), EtcdRows.value(BUCKETS[nextBucket - 1], current.key(), current.value()));
+            writer.row(current.key(), EtcdRows.value(view, BUCKETS[nextBucket - 1], current.key(), current.value()));
         } else {
             current.close();
             rows = null;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterTable implements MemberTable {
     static final byte[] CLUSTER_VERSION = Rows.ascii("clusterVersion");
-    private static final byte[] DOWNGRADE = Rows.ascii("downgrade");
+    static final byte[] DOWNGRADE = Rows.ascii("downgrade");
     private static final byte[] CONF_STATE = Rows.ascii("confState");
     private static final byte[] REMOVED = Rows.ascii("removed");
     private static final ServerVersion FIRST_WITH_STORAGE_VERSION = new ServerVersion(3, 6);

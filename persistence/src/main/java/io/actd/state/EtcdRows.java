@@ -1,5 +1,6 @@
 package io.actd.state;
 
+import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.mvcc.RevisionRows;
 import io.actd.protocol.ServerVersion;
@@ -23,9 +24,16 @@ public final class EtcdRows {
         return Rows.uint64(key);
     }
 
-    /** The value etcd would have there. */
-    public static byte[] value(Bucket bucket, byte[] key, byte[] value) {
+    /** The value etcd would have there. During a downgrade, the version of its cluster is the target. */
+    public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
         boolean isVersion = bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
-        return isVersion ? Rows.ascii(ServerVersion.parse(Rows.text(value)).ofEtcd()) : value;
+        if (!isVersion) return value;
+        try (var rows = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
+            if (rows.next() && Arrays.equals(rows.key(), ClusterTable.DOWNGRADE)) {
+                var downgrade = MemberJson.downgrade(rows.value());
+                if (downgrade.getEnabled()) return Rows.ascii(downgrade.getTargetVersion());
+            }
+        }
+        return Rows.ascii(ServerVersion.parse(Rows.text(value)).ofEtcd());
     }
 }

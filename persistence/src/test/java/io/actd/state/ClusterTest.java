@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.CodedOutputStream;
+import io.actd.environment.engine.Bucket;
 import io.actd.invariant.Invariant;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Member;
@@ -174,6 +175,12 @@ class ClusterTest {
         machine.reopen();
         assertTrue(machine.state().members().downgradeInfo().getEnabled());
         assertEquals("3.5.0", machine.state().members().downgradeInfo().getTargetVersion());
+        try (var store = machine.state().flushed()) {
+            assertEquals(
+                    "3.5.0",
+                    Rows.text(
+                            EtcdRows.value(store, Bucket.CLUSTER, ClusterTable.CLUSTER_VERSION, Rows.ascii("3.6.0"))));
+        }
         machine.apply(command().setDowngradeInfoSet(DowngradeInfoSetRequest.getDefaultInstance()));
         machine.reopen();
         assertFalse(machine.state().members().downgradeInfo().getEnabled());
