@@ -112,7 +112,7 @@ public final class SystemDisk implements Disk {
 
     private record SystemFile(FileChannel channel) implements DiskFile {
         private static final int ZERO_CHUNK_BYTES = 1 << 20;
-        private static final int ZERO_BYTES_PER_SYNC = 8 << 20;
+        private static final int ZERO_BYTES_PER_SYNC = 2 << 20;
 
         @Override
         public long size() throws IOException {

@@ -114,7 +114,7 @@ public final class Gateway {
      */
     private static boolean isPost(HttpRequest request) {
         if (!request.method().equals(HttpMethods.POST)) return false;
-        var meant = request.getHeader("X-HTTP-Method-Override");
+        var meant = request.getHeader("x-http-method-override");
         return meant.isEmpty()
                 || !request.entity().getContentType().toString().equals("application/x-www-form-urlencoded")
                 || meant.get().value().toUpperCase(Locale.ROOT).equals("POST");

@@ -20,7 +20,7 @@ record Target(String path, String query) {
     private static final String OLD_GATEWAY = "/v3beta/";
 
     static Target of(HttpRequest request) {
-        var raw = request.getHeader("Raw-Request-URI").map(HttpHeader::value).orElse("");
+        var raw = request.getHeader("raw-request-uri").map(HttpHeader::value).orElse("");
         if (!raw.startsWith("/")) raw = request.getUri().getPathString() + query(request);
         int mark = raw.indexOf('?');
         var path = decoded(mark < 0 ? raw : raw.substring(0, mark));
