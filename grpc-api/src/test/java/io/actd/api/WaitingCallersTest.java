@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.api.config.ApiConfig;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.member.MemberApi;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -32,11 +35,13 @@ import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,11 +51,20 @@ import org.junit.jupiter.api.io.TempDir;
 class WaitingCallersTest {
     private static final ByteString NAME = LiveServer.bytes("l");
 
+    private final AtomicInteger watches = new AtomicInteger();
     private LiveServer server;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
+        server = LiveServer.start(dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, this::countingWatches);
+    }
+
+    private MemberApi countingWatches(MemberApi member) {
+        return (MemberApi) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {MemberApi.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("watchHub")) watches.incrementAndGet();
+                    return method.invoke(member, arguments);
+                });
     }
 
     @AfterEach
@@ -108,6 +122,7 @@ class WaitingCallersTest {
             if (i + 1 < calls.size()) assertTrue(calls.get(i + 1).isQuiet());
             unlock(key);
         }
+        assertEquals(calls.size() - 1, watches.get(), "one watch for each caller that waited");
     }
 
     @Test

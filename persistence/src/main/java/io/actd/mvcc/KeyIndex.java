@@ -1,5 +1,6 @@
 package io.actd.mvcc;
 
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +20,10 @@ final class KeyIndex {
         return at < 0 ? null : leaf.history(at);
     }
 
-    /** The keys of a range with more than one possible key, as they are now. */
+    /** The keys of a range, as they are now. */
     KeySlice slice(KeyRange range) {
         var from = range.key().toByteArray();
+        if (range.isSingle()) return new KeySlice(root, from, Arrays.copyOf(from, from.length + 1));
         return new KeySlice(root, from, range.isOpen() ? null : range.end().toByteArray());
     }
 

@@ -3,6 +3,8 @@ package io.actd.mvcc;
 import io.actd.mvcc.KeyNode.Branch;
 import io.actd.mvcc.KeyNode.Leaf;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys from one on and below another, as they were when it was made; later changes of their histories may show. */
@@ -94,7 +96,11 @@ final class KeySlice {
                 case Branch branch -> {
                     int begin = from == null ? 0 : branch.childOf(from);
                     int end = to == null ? branch.children.length - 1 : branch.childOf(to);
-                    for (int i = begin; i <= end; i++) {
+                    var order = IntStream.rangeClosed(begin, end).boxed();
+                    // The youngest first: else each child would improve on the one before, if keys were created in
+                    // their order.
+                    if (!first) order = order.sorted(Comparator.comparingLong(i -> -branch.children[i].lastCreated));
+                    for (int i : order.toList()) {
                         look(branch.children[i], i == begin ? from : null, i == end ? to : null);
                     }
                 }
