@@ -35,6 +35,7 @@ final class RotatingFile extends OutputStream {
     private final LogSettings.Rotation rotation;
     private FileOutputStream out;
     private long size;
+    private long rotatedMillis;
     private @Nullable Thread tidying;
 
     RotatingFile(Path file, LogSettings.Rotation rotation) throws IOException {
@@ -89,8 +90,10 @@ final class RotatingFile extends OutputStream {
     /** Goes on with the old file if there can be no new one. */
     private void rotate() throws IOException {
         var zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-        var backup =
-                file.resolveSibling(stem() + "-" + STAMP.format(Instant.now().atZone(zone)) + extension());
+        // A fast disk fills a small file within a millisecond, and each backup needs a name of its own.
+        rotatedMillis = Math.max(rotatedMillis + 1, System.currentTimeMillis());
+        var stamp = STAMP.format(Instant.ofEpochMilli(rotatedMillis).atZone(zone));
+        var backup = file.resolveSibling(stem() + "-" + stamp + extension());
         if (Files.exists(file)) Files.move(file, backup);
         var full = out;
         out = open(file);

@@ -18,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The audit log's file under load. */
 class AuditFileTest {
@@ -50,6 +52,18 @@ class AuditFileTest {
                 lines += found.size();
             }
             assertEquals(5000, lines);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void files_that_are_put_aside_within_a_millisecond_are_all_kept(boolean compressed) throws Exception {
+        var afterEachLine = new LogSettings.Rotation(0, 0, 0, false, compressed);
+        try (var file = new RotatingFile(dir.resolve("audit.json"), afterEachLine)) {
+            for (int i = 0; i < 200; i++) file.write(LINE);
+        }
+        try (var files = Files.list(dir)) {
+            assertEquals(200, files.count());
         }
     }
 
