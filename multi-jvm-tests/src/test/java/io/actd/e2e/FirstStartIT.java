@@ -62,6 +62,7 @@ class FirstStartIT {
                 "wal-after-create-rename-before-dirsync",
                 "wal-after-write-again-before-sync",
                 "backend-before-flush",
+                "backend-after-revisions",
                 "backend-after-flush"
             })
     @Tag("soak")

@@ -13,14 +13,11 @@ public interface Engine {
     Engine NATIVE = of(Optional.empty());
 
     /** The same for a tool that fills a new store and has the disk to itself. */
-    Engine FILLED_ALONE = (directory, environment) -> LevelDbBackend.open(
-                    directory, environment.clock(), environment.disk(), Optional.empty())
-            .alone();
+    Engine FILLED_ALONE = (directory, environment) -> SplitBackend.open(directory, environment, Optional.empty(), true);
 
     /** @param library empty: the library that made the store; for a new store, the best library for this machine */
     static Engine of(Optional<Library> library) {
-        return (directory, environment) ->
-                LevelDbBackend.open(directory, environment.clock(), environment.disk(), library);
+        return (directory, environment) -> SplitBackend.open(directory, environment, library, false);
     }
 
     /**

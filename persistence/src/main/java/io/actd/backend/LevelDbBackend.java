@@ -27,7 +27,7 @@ import org.iq80.leveldb.WriteOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of a real member: one LevelDB in a directory, each bucket under a prefix of one byte; or one RocksDB, which descends
+ * A database of a real member: one LevelDB in a directory, each bucket under a prefix of one byte; or one RocksDB, which descends
  * from it and is used by the same calls.
  *
  * <p>Not compressed: the CPU is worth more than the disk here, and the quota (spec MT-5) should count what clients sent.
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * may set off.
  */
 public final class LevelDbBackend implements Backend {
-    private static final int WRITE_BUFFER_BYTES = 8 << 20;
+    private static final int WRITE_BUFFER_BYTES = 4 << 20;
     private static final long BLOCK_CACHE_BYTES = 32 << 20;
 
     /** Unsynced rows become a table at this size: the sync of a larger table would block the disk for other processes. */
@@ -49,9 +49,9 @@ public final class LevelDbBackend implements Backend {
     /**
      * Space that must be free besides the bytes to write: level 0 as it is when a compaction of it begins (four tables, each a
      * full write buffer), written once more before the old tables go; as much as it overlaps of level 1 (10 MB); the write buffer
-     * that is made a table meanwhile.
+     * that is made a table meanwhile. The tables count twice, because a store has two databases.
      */
-    static final long SPACE_FOR_COMPACTION_BYTES = 5L * WRITE_BUFFER_BYTES + (16L << 20);
+    static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
 
     private static final byte[] BEHIND_ALL_ROWS = {(byte) 0xff};
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
@@ -123,6 +123,16 @@ public final class LevelDbBackend implements Backend {
             boolean damaged = String.valueOf(e.getMessage()).contains("Corruption");
             throw new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
         }
+    }
+
+    /** Opens or creates another database with the same library. */
+    LevelDbBackend openAnother(Path other) {
+        try {
+            disk.createDirectories(other);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + other + ": " + e.getMessage(), e);
+        }
+        return open(other, clock, disk, Optional.of(library));
     }
 
     private static void syncNames(DB db, Disk disk, Path directory) throws IOException {

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
-import io.actd.backend.LevelDbBackend;
+import io.actd.backend.Engine;
 import io.actd.environment.Clock;
+import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
 import io.actd.environment.SystemDisk;
 import io.actd.protocol.Refusal;
@@ -37,7 +38,8 @@ final class ConcurrentReadsTest {
 
     @Test
     void everyRead_showsExactlyOneRevision(@TempDir Path directory) throws Exception {
-        var engine = LevelDbBackend.open(directory.resolve("db"), Clock.system(), new SystemDisk());
+        var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
+        var engine = Engine.NATIVE.open(directory.resolve("db"), real);
         var backend = new BufferedBackend(engine, new Failpoints());
         var store = MvccStore.load(backend, TestEnvironment.of(new Failpoints()), (key, lease) -> {}, 100_000);
         try (var threads = Executors.newCachedThreadPool()) {

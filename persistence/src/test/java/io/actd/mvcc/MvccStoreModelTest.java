@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.backend.LevelDbBackend;
+import io.actd.backend.Engine;
 import io.actd.environment.Clock;
+import io.actd.environment.Environment;
+import io.actd.environment.Failpoints;
 import io.actd.environment.SystemDisk;
 import io.actd.environment.engine.Backend;
 import io.actd.mvcc.StoreMember.Command;
@@ -43,11 +45,12 @@ final class MvccStoreModelTest {
 
     @Test
     void randomHistories_onLevelDb_readAsTheModel(@TempDir Path directory) {
+        var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
         for (long seed = 1; seed <= 4; seed++) {
             var path = directory.resolve("db" + seed);
-            run(seed, LevelDbBackend.open(path, Clock.system(), new SystemDisk()), old -> {
+            run(seed, Engine.NATIVE.open(path, real), old -> {
                 old.close();
-                return LevelDbBackend.open(path, Clock.system(), new SystemDisk());
+                return Engine.NATIVE.open(path, real);
             });
         }
     }

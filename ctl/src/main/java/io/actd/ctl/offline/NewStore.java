@@ -2,6 +2,7 @@ package io.actd.ctl.offline;
 
 import io.actd.backend.Engine;
 import io.actd.backend.SortedFill;
+import io.actd.backend.SplitBackend;
 import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
@@ -23,6 +24,7 @@ final class NewStore implements AutoCloseable {
     private final Path directory;
     private final ExecutorService writer = Executors.newFixedThreadPool(SortedFill.WRITERS);
     private final @Nullable SortedFill sorted;
+    private WriteBatch.@Nullable Row lastSorted;
     private @Nullable Backend engine;
     private final WriteBatch completion = new WriteBatch();
     private WriteBatch batch = new WriteBatch();
@@ -32,8 +34,9 @@ final class NewStore implements AutoCloseable {
     NewStore(Path snapDir) throws IOException {
         this.directory = snapDir.resolve("db");
         var disk = NewDataDir.ENVIRONMENT.disk();
-        disk.createDirectories(directory);
-        this.sorted = SortedFill.begin(directory, disk, writer);
+        var revisions = directory.resolve(SplitBackend.REVISIONS);
+        disk.createDirectories(revisions);
+        this.sorted = SortedFill.begin(revisions, disk, writer);
     }
 
     void put(Bucket bucket, byte[] key, byte[] value) {
@@ -41,7 +44,10 @@ final class NewStore implements AutoCloseable {
             completion.put(bucket, key, value);
             return;
         }
-        if (engine == null && sorted != null && sorted.add(bucket, key, value)) return;
+        if (bucket == Bucket.KEY && engine == null && sorted != null && sorted.add(bucket, key, value)) {
+            lastSorted = new WriteBatch.Row(bucket, key, value);
+            return;
+        }
         batch.put(bucket, key, value);
         batchBytes += key.length + value.length;
         if (batchBytes >= BATCH_BYTES) written();
@@ -52,6 +58,8 @@ final class NewStore implements AutoCloseable {
         var opened = engine;
         if (opened == null) {
             if (sorted != null) sorted.finish();
+            // The engine counts revisions up to the newest one that it has written itself.
+            if (lastSorted != null) batch.rows().addFirst(lastSorted);
             opened = Engine.FILLED_ALONE.open(directory, NewDataDir.ENVIRONMENT);
             engine = opened;
         }

@@ -16,7 +16,10 @@ public interface Backend extends AutoCloseable {
     /** All rows as of this call, for several scans. Must be closed. */
     View view();
 
-    /** Writes all rows or none. With {@code sync}, returns only when they and all before them are durable. */
+    /**
+     * Writes all rows or none. With {@code sync}, returns only when they and all before them are durable. A change or removal of an
+     * older row of bucket {@code key} needs a batch of its own: it may become durable without the rows of other buckets.
+     */
     void write(WriteBatch batch, boolean sync);
 
     /** Bytes on disk; may lag behind by about a second. */

@@ -1,5 +1,6 @@
 package io.actd.simulation.cluster;
 
+import io.actd.backend.SplitBackend;
 import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;
 import io.actd.environment.Environment;
@@ -47,8 +48,10 @@ public final class Machine {
 
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
-    private static final Storage STORAGE =
-            new Storage((directory, environment) -> FileBackend.open(directory, environment.disk()), WAL_SEGMENT_BYTES);
+    private static final Storage STORAGE = new Storage(
+            (directory, environment) -> SplitBackend.open(
+                    directory, path -> FileBackend.open(path, environment.disk()), environment.failpoints()),
+            WAL_SEGMENT_BYTES);
 
     /** About the memory that is counted for a usual entry. */
     private static final long BYTES_OF_AN_ENTRY = 150;

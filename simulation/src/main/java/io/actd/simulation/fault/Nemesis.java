@@ -43,6 +43,7 @@ public final class Nemesis {
             "wal-after-repair-truncate-before-sync",
             "wal-after-write-again-before-sync",
             "backend-before-flush",
+            "backend-after-revisions",
             "backend-after-flush",
             "compaction-after-batch",
             "compaction-before-finish",

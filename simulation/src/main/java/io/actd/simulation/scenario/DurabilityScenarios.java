@@ -32,8 +32,10 @@ final class DurabilityScenarios {
                         3,
                         script -> script.clients(4, Mix.WRITES, 10)
                                 .rounds(4_000, dies(0, SOMEBODY, "backend-before-flush", false))
+                                .rounds(4_000, dies(0, SOMEBODY, "backend-after-revisions", true))
                                 .rounds(4_000, dies(0, SOMEBODY, "backend-after-flush", true)),
                         death("backend-before-flush"),
+                        death("backend-after-revisions"),
                         death("backend-after-flush")),
                 Scenario.of(
                         "D2",
