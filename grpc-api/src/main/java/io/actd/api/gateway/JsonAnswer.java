@@ -6,6 +6,7 @@ import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.Pending;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.environment.Memory;
+import io.actd.protocol.api.PutResponse;
 import io.actd.state.LongRange;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -19,6 +20,8 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     interface LongRanges {
         void answer(Supplier<LongRange> open, Executor reads, JsonAnswer answer);
     }
+
+    private static final PutAnswers PUTS = new PutAnswers();
 
     private final boolean trailers;
     private final Memory.Share replies;
@@ -40,7 +43,7 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     @Override
     public boolean ok(Message response) {
         if (isDone()) return false;
-        byte[] json = JsonWriter.message(response);
+        byte[] json = response instanceof PutResponse put ? PUTS.write(put) : JsonWriter.message(response);
         return complete(
                 json.length > WaitingAnswer.LEAST_BYTES
                         ? JsonResponses.ok(WaitingAnswer.of(json, replies))

@@ -1,5 +1,7 @@
 package io.actd.api.http1;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.scaladsl.model.DateTime;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
@@ -22,8 +24,13 @@ final class ShortAnswer {
         if (response.status().intValue() != 200
                 || !(response.entity() instanceof HttpEntity.Strict body)
                 || !body.contentType().equals(ContentTypes.APPLICATION_JSON)) return null;
-        var length = ByteString.fromString(body.data().length() + "\r\n\r\n");
-        return head(response.headers()).concat(length).concat(body.data());
+        var head = head(response.headers());
+        var length = (body.data().length() + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
+        var whole =
+                ByteBuffer.allocate(head.length() + length.length + body.data().length());
+        head.copyToBuffer(whole);
+        body.data().copyToBuffer(whole.put(length));
+        return ByteString.fromArrayUnsafe(whole.array());
     }
 
     private ByteString head(Seq<HttpHeader> headers) {
