@@ -111,8 +111,7 @@ public final class SystemDisk implements Disk {
     }
 
     private record SystemFile(FileChannel channel) implements DiskFile {
-        private static final int ZERO_CHUNK_BYTES = 1 << 20;
-        private static final int ZERO_BYTES_PER_SYNC = 2 << 20;
+        private static final int ZERO_BYTES_PER_SYNC = 512 << 10;
 
         @Override
         public long size() throws IOException {
@@ -157,18 +156,12 @@ public final class SystemDisk implements Disk {
          */
         @Override
         public void preallocate(long size) throws IOException {
-            var zeros = ByteBuffer.allocateDirect(ZERO_CHUNK_BYTES);
+            var zeros = ByteBuffer.allocateDirect(ZERO_BYTES_PER_SYNC);
             long at = channel.size();
-            long unsynced = 0;
             while (at < size) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-                int written = channel.write(zeros, at);
-                at += written;
-                unsynced += written;
-                if (unsynced >= ZERO_BYTES_PER_SYNC) {
-                    channel.force(false);
-                    unsynced = 0;
-                }
+                at += channel.write(zeros, at);
+                if (at < size) channel.force(false);
             }
         }
 
