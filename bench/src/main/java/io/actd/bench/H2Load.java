@@ -33,6 +33,9 @@ record H2Load(
         implements Workload {
     private static final Pattern DONE = Pattern.compile("(\\d+) done, (\\d+) succeeded, (\\d+) failed");
 
+    /** {@code h2load} writes a line for each request. These writes must not compete for the servers' disk. */
+    private static final Path MEMORY = Path.of("/dev/shm");
+
     static H2Load grpc(String name, Message request, Target.Members members, int connections, int streams) {
         return new H2Load(name, request, false, members, connections, streams, 0);
     }
@@ -87,7 +90,9 @@ record H2Load(
         var ports = target.ports(members);
         boolean http1 = json && !target.tls;
         var loads = new ArrayList<Process>();
+        var logs = new ArrayList<Path>();
         for (int port : ports) {
+            logs.add(Files.createTempFile(Files.isDirectory(MEMORY) ? MEMORY : dir, "h2load", ".log"));
             var command = new ArrayList<>(List.of(
                     "h2load",
                     "-D" + seconds,
@@ -95,7 +100,7 @@ record H2Load(
                     "-m" + (http1 ? 1 : streams),
                     "-t1",
                     "-d" + body,
-                    "--log-file=" + dir.resolve("log" + port)));
+                    "--log-file=" + logs.getLast()));
             if (!json) command.addAll(List.of("-Hcontent-type: application/grpc", "-Hte: trailers"));
             if (http1) command.add("--h1");
             if (!target.token().isEmpty()) command.add((json ? "-Hauthorization: " : "-Htoken: ") + target.token());
@@ -114,7 +119,7 @@ record H2Load(
             if (!done.find()) throw new IOException("h2load said: " + output);
             succeeded += Long.parseLong(done.group(2));
             failed += Long.parseLong(done.group(3));
-            var answers = answers(dir.resolve("log" + ports.get(i)));
+            var answers = answers(logs.get(i));
             long first = answers.stream().mapToLong(Answer::sentMicros).min().orElse(0);
             long from = perSecond > 0 ? first + 1_000_000 : first;
             answers.stream()
