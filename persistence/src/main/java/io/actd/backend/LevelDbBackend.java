@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,10 +50,14 @@ public final class LevelDbBackend implements Backend {
     /**
      * Space that must be free besides the bytes to write: level 0 as it is when a compaction of it begins (four tables, each a
      * full write buffer), written once more before the old tables go; as much as it overlaps of level 1 (10 MB); the write buffer
-     * that is made a table meanwhile. The tables count twice, because a store has two databases.
+     * that is made a table meanwhile. The buffers count twice: a store has two databases, which take turns at compacting.
      */
     static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
 
+    /** A database up to this size is merged in one step. */
+    private static final long SMALL_BYTES = 4L * WRITE_BUFFER_BYTES;
+
+    private static final byte[] BEFORE_ALL_ROWS = {0};
     private static final byte[] BEHIND_ALL_ROWS = {(byte) 0xff};
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
     private static final long SIZE_VALID_NANOS = Duration.ofSeconds(1).toNanos();
@@ -67,6 +72,11 @@ public final class LevelDbBackend implements Backend {
     private final Duration closePatience;
     private final UseGuard guard = new UseGuard();
     private volatile @Nullable Size lastSize;
+    private volatile List<String> syncedLogs = List.of();
+
+    /** Whether rows may have been removed since all tables were merged. */
+    private volatile boolean hasRemovals = true;
+
     private long tableBytes = UNSYNCED_TABLE_BYTES;
     /** Bytes that are only in LevelDB's log and not synced. Used only by the thread that writes without sync. */
     private long unsyncedBytes;
@@ -211,12 +221,14 @@ public final class LevelDbBackend implements Backend {
         this.<@Nullable Object>guarded(() -> {
             try (var rows = db.createWriteBatch()) {
                 long bytes = 0;
+                boolean removes = false;
                 for (var row : batch.rows()) {
                     var key = prefixed(row.bucket(), row.key());
                     var value = row.value();
                     bytes += key.length + (value == null ? 0 : value.length);
                     if (value == null) {
                         rows.delete(key);
+                        removes = true;
                     } else {
                         rows.put(key, value);
                     }
@@ -225,13 +237,24 @@ public final class LevelDbBackend implements Backend {
                 requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
                 if (sync && unsyncedBytes > 0) makeTables();
                 db.write(rows, new WriteOptions().sync(sync));
-                if (!sync) unsyncedBytes += bytes;
+                if (removes) hasRemovals = true;
+                if (sync) syncLogNames();
+                else unsyncedBytes += bytes;
                 if (unsyncedBytes >= tableBytes) makeTables();
                 return null;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    /** LevelDB does not sync the directory when it begins a log file. Without its name, the rows in that file would be lost. */
+    private void syncLogNames() throws IOException {
+        var logs = directory.list((parent, name) -> name.endsWith(LevelDbLogs.SUFFIX));
+        if (logs == null) throw new IOException("cannot list " + directory);
+        if (syncedLogs.containsAll(List.of(logs))) return;
+        disk.syncDirectory(directory.toPath());
+        syncedLogs = List.of(logs);
     }
 
     /**
@@ -264,12 +287,26 @@ public final class LevelDbBackend implements Backend {
                 if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
                     db.compactRange(prefixed(bucket, from), prefixed(bucket, to));
                     lastSize = null;
+                    if (library == Library.LEVELDB && hasRemovals && sizeBytes() <= SMALL_BYTES) mergeAllTables();
                 }
                 return null;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    /**
+     * LevelDB rewrites a table of the lowest level only if a newer table overlaps it. So a row and its removal from the same write
+     * buffer can stay for ever, which matters under a small quota. Two removals of keys outside all buckets overlap every table.
+     */
+    private void mergeAllTables() throws IOException {
+        hasRemovals = false;
+        try (var ends = db.createWriteBatch()) {
+            db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
+        }
+        db.compactRange(BEFORE_ALL_ROWS, BEHIND_ALL_ROWS);
+        lastSize = null;
     }
 
     /**

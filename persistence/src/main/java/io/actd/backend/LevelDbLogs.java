@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * if another batch begins behind a wrong record, that is damage. Format: {@code doc/log_format.md} of LevelDB.
  */
 final class LevelDbLogs {
-    private static final String SUFFIX = ".log";
+    static final String SUFFIX = ".log";
     private static final int BLOCK_BYTES = 32 << 10;
     private static final int HEAD_BYTES = 7;
     private static final int CRC_MASK = 0xa282ead8;

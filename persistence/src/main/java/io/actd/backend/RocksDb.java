@@ -49,6 +49,7 @@ final class RocksDb implements DB {
                 .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
                 // A crash can tear the last batch only; what is wrong before it is damage.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setMaxOpenFiles(wanted.maxOpenFiles())
                 .setKeepLogFileNum(LOG_FILES)
                 .setMaxLogFileSize(LOG_BYTES);
         try {

@@ -39,11 +39,10 @@ public final class SplitBackend implements Backend {
     private record Watermark(byte[] newest, boolean stored) {
         private static final byte[] KEY = {(byte) 0xff};
 
-        static Watermark read(Cursor row) {
-            try (row) {
-                if (!row.next()) return new Watermark(FIRST, false);
-                return new Watermark(Arrays.copyOfRange(row.value(), 1, row.value().length), row.value()[0] != 0);
-            }
+        static Watermark read(Backend main) {
+            var row = main.get(Bucket.KEY, KEY);
+            if (row == null) return new Watermark(FIRST, false);
+            return new Watermark(Arrays.copyOfRange(row, 1, row.length), row[0] != 0);
         }
 
         WriteBatch addTo(WriteBatch batch) {
@@ -83,7 +82,7 @@ public final class SplitBackend implements Backend {
         this.revisions = revisions;
         this.failpoints = failpoints;
         this.mayHaveLeftovers = !prefilled;
-        this.watermark = Watermark.read(main.scan(Bucket.KEY, Watermark.KEY, null));
+        this.watermark = Watermark.read(main);
     }
 
     /**
@@ -94,8 +93,14 @@ public final class SplitBackend implements Backend {
      */
     static Backend open(Path directory, Environment environment, Optional<Library> wanted, boolean prefilled) {
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), wanted);
-        Function<Path, Backend> opener =
-                path -> prefilled ? main.openAnother(path).alone() : main.openAnother(path);
+        Function<Path, Backend> opener = path -> {
+            // The library would begin a new database there, and delete the tables that are left.
+            if (main.get(Bucket.KEY, Watermark.KEY) != null
+                    && Library.of(path.toFile()).isEmpty()) {
+                throw damaged(path, "its file CURRENT is missing");
+            }
+            return prefilled ? main.openAnother(path).alone() : main.openAnother(path);
+        };
         return join(directory, main, opener, environment.failpoints(), prefilled);
     }
 
@@ -120,8 +125,7 @@ public final class SplitBackend implements Backend {
             revisions = opener.apply(directory.resolve(REVISIONS));
             var store = new SplitBackend(main, revisions, failpoints, prefilled);
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
-                var reason = directory.resolve(REVISIONS) + " is damaged: its newest revisions are missing";
-                throw new UncheckedIOException(reason, LevelDbLogs.damaged(reason));
+                throw damaged(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
             return store;
         } catch (RuntimeException e) {
@@ -129,6 +133,11 @@ public final class SplitBackend implements Backend {
             main.close();
             throw e;
         }
+    }
+
+    private static UncheckedIOException damaged(Path database, String how) {
+        var reason = database + " is damaged: " + how;
+        return new UncheckedIOException(reason, LevelDbLogs.damaged(reason));
     }
 
     @Override
@@ -146,10 +155,20 @@ public final class SplitBackend implements Backend {
     public View view() {
         while (true) {
             long begun = writesBegun.get();
-            var view = SplitView.of(main.view(), revisions);
+            var before = Watermark.read(main);
+            var ofMain = main.view();
+            View view;
+            boolean sameWatermark;
+            try {
+                sameWatermark = before.covers(Watermark.read(main).newest);
+                view = new SplitView(ofMain, revisions.view(), before);
+            } catch (RuntimeException e) {
+                ofMain.close();
+                throw e;
+            }
             // Later writes may have removed revisions for a compaction that the view of the main database does not
             // know.
-            if (begun == writesBegun.get()) return view;
+            if (sameWatermark && begun == writesBegun.get()) return view;
             view.close();
         }
     }
@@ -216,23 +235,12 @@ public final class SplitBackend implements Backend {
         }
     }
 
-    private record SplitView(View main, View revisions) implements View {
-        static View of(View main, Backend revisions) {
-            try {
-                return new SplitView(main, revisions.view());
-            } catch (RuntimeException e) {
-                main.close();
-                throw e;
-            }
-        }
-
+    private record SplitView(View main, View revisions, Watermark watermark) implements View {
         @Override
         public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-            if (bucket != Bucket.KEY) return main.scan(bucket, from, to);
-            return revisions.scan(
-                    bucket,
-                    from,
-                    Watermark.read(main.scan(bucket, Watermark.KEY, null)).limit(to));
+            return bucket == Bucket.KEY
+                    ? revisions.scan(bucket, from, watermark.limit(to))
+                    : main.scan(bucket, from, to);
         }
 
         @Override

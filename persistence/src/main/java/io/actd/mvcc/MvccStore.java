@@ -7,6 +7,7 @@ import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -26,6 +27,8 @@ public final class MvccStore {
     /** About how many bytes are rewritten at a time when space is given back. */
     private static final long SLICE_BYTES = 4 << 20;
 
+    /** Sorts behind every id of eight bytes, and behind every name. */
+    private static final byte[] BEHIND_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
     // A read picks its revision, reads without any lock, and then looks at the compacted revision again. If that has
     // passed the revision of the read, pairs may be missing, and the answer is thrown away.
 
@@ -369,6 +372,11 @@ public final class MvccStore {
         for (long from = 0; from < end; from += step) {
             long begun = environment.clock().nanoTime();
             backend.reclaim(Bucket.KEY, RowKeys.start(from), RowKeys.start(from + step));
+            pause.accept(environment.clock().nanoTime() - begun);
+        }
+        for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
+            long begun = environment.clock().nanoTime();
+            backend.reclaim(bucket, new byte[0], BEHIND_ALL_KEYS);
             pause.accept(environment.clock().nanoTime() - begun);
         }
     }

@@ -238,6 +238,22 @@ final class LevelDbBackendTest {
         }
     }
 
+    /** The simulated disk shows each sync of the directory by another name that becomes durable with it. */
+    @Test
+    void syncedWriteToANewLog_makesItsNameDurable() throws IOException {
+        var disk = new SimulatedDisk();
+        var db = directory.resolve("db");
+        disk.createDirectories(db);
+        try (var backend = open(db, disk, Duration.ofSeconds(30))) {
+            put(backend, Bucket.KEY, "a", "1");
+            reclaim(backend); // begins a new log
+            for (int i = 0; i < 20; i++) disk.open(db.resolve("witness" + i)).close();
+            put(backend, Bucket.KEY, "b", "1");
+        }
+        disk.crash(new Random(1));
+        assertEquals(20, disk.list(db).size());
+    }
+
     @Test
     void namesCanNotBeSynced_nothingStaysOpen() throws IOException {
         var disk = new SimulatedDisk();

@@ -12,6 +12,7 @@ import io.actd.environment.SystemDisk;
 import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
+import io.actd.mvcc.MvccStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -111,11 +112,16 @@ final class SplitBackendTest {
         try (var store = open()) {
             store.write(puts(1), true);
         }
-        environment.disk().delete(directory.resolve(SplitBackend.REVISIONS));
-        for (int attempt = 0; attempt < 2; attempt++) { // a refusal leaves no database locked
-            var refused = assertThrows(UncheckedIOException.class, this::open);
-            assertTrue(refused.toString().contains("its newest revisions are missing"), refused::toString);
-        }
+        var revisions = directory.resolve(SplitBackend.REVISIONS);
+        environment.disk().delete(revisions);
+        var refused = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(refused.toString().contains("its file CURRENT is missing"), refused::toString);
+
+        environment.disk().createDirectories(revisions);
+        LevelDbBackend.open(revisions, Clock.system(), environment.disk(), Optional.of(library))
+                .close();
+        refused = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(refused.toString().contains("its newest revisions are missing"), refused::toString);
     }
 
     @Test
@@ -128,6 +134,20 @@ final class SplitBackendTest {
         }
         try (var store = open()) {
             assertEquals(List.of(1), numbers(store.scan(Bucket.KEY, FIRST, null)));
+        }
+    }
+
+    @Test
+    void defragment_givesBackTheSpaceOfEndedLeases() {
+        try (var backend = new BufferedBackend(open(), failpoints)) {
+            var lease = new WriteBatch();
+            lease.put(Bucket.LEASE, new byte[] {-1, 1}, new byte[3 << 20]);
+            backend.writeThrough(lease);
+            var end = new WriteBatch();
+            end.delete(Bucket.LEASE, new byte[] {-1, 1});
+            backend.writeThrough(end);
+            MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
+            assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
         }
     }
 
