@@ -1,5 +1,6 @@
 package io.actd.api;
 
+import io.actd.api.http1.DirectCalls;
 import io.actd.api.http1.Http1Connection;
 import io.actd.api.http2.Http2Connection;
 import io.actd.api.http2.Http2Settings;
@@ -11,7 +12,7 @@ import io.actd.api.socket.SocketStage;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -42,8 +43,8 @@ import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Serves the connections of one port: HTTP/1 by {@link Http1Connection}, HTTP/2 by {@link Http2Connection}. With TLS
- * the handshake chooses between them; without, the client's first bytes do.
+ * Serves the connections of one port: HTTP/1 by {@link DirectCalls} and {@link Http1Connection}, HTTP/2 by {@link Http2Connection}.
+ * With TLS the handshake chooses between them; without, the client's first bytes do.
  */
 final class ClientPort {
     /** Stands in the place of TLS. pekko-http's own stage for that makes the JDK read all its trusted certificates. */
@@ -57,8 +58,8 @@ final class ClientPort {
     private final WaitingCalls waiting;
     private final MasterServerTerminator connections;
 
-    /** By the first bytes of a connection. */
-    private final Function<ByteString, Flow<ByteString, ByteString, Future<ServerTerminator>>> server;
+    /** Takes a connection with its first bytes. */
+    private final BiConsumer<Connection, ByteString> server;
 
     ClientPort(
             ActorSystem system,
@@ -71,16 +72,23 @@ final class ClientPort {
         this.limits = http2.limits();
         this.waiting = waiting;
         this.connections = new MasterServerTerminator(system.log());
-        var first = Flow.fromGraph(new Http1Connection(http2.handler(), fullServer(context.isSecure())))
-                .asScala();
-        var second = Flow.fromGraph(new Http2Connection(http2)).asScala();
+        var fullServer = fullServer(context.isSecure());
+        var first = Flow.fromGraph(new Http1Connection(http2.handler(), fullServer));
+        var second = Flow.fromGraph(new Http2Connection(http2));
         if (context instanceof HttpsConnectionContext secure) {
-            this.server = begun ->
-                    Http2.get(system).httpsWithAlpn(secure, first, second).asJava();
+            this.server = (connection, begun) -> run(
+                    connection,
+                    begun,
+                    Http2.get(system)
+                            .httpsWithAlpn(secure, first.asScala(), second.asScala())
+                            .asJava());
         } else {
-            var plainFirst = withoutTls(first.asJava());
-            var plainSecond = withoutTls(second.asJava());
-            this.server = begun -> Http2Connection.beginsWith(begun) ? plainSecond : plainFirst;
+            var plainFirst = withoutTls(first);
+            var plainSecond = withoutTls(second);
+            this.server = (connection, begun) -> {
+                if (DirectCalls.mayServe(begun)) runDirectly(connection, begun, http2, fullServer);
+                else run(connection, begun, Http2Connection.beginsWith(begun) ? plainSecond : plainFirst);
+            };
         }
     }
 
@@ -112,32 +120,34 @@ final class ClientPort {
         });
         if (settings.timeouts().idleTimeout() instanceof FiniteDuration idle)
             connection.resetWhenIdle(DurationConverters.toJava(idle), system);
-        connection.read(first -> system.dispatcher().execute(() -> {
-            try {
-                if (first.isEmpty()) connection.close();
-                else run(connection, first);
-            } catch (RuntimeException e) {
-                connection.reset(e);
-                throw e;
-            }
+        connection.read(first -> connection.execute(system, () -> {
+            if (first.isEmpty()) connection.close();
+            else server.accept(connection, first);
         }));
     }
 
-    private void run(Connection connection, ByteString first) {
-        server.apply(first)
-                .join(Flow.fromGraph(new SocketStage(connection, first)))
+    private void runDirectly(
+            Connection connection, ByteString first, Http2Settings http2, Http1Connection.FullServer fullServer) {
+        DirectCalls.Successor stream = (unanswered, handler) ->
+                run(connection, unanswered, withoutTls(Flow.fromGraph(new Http1Connection(handler, fullServer))));
+        var calls = new DirectCalls(connection, system, http2.handler(), stream);
+        register(connection, calls);
+        calls.serve(first);
+    }
+
+    private void run(
+            Connection connection, ByteString first, Flow<ByteString, ByteString, Future<ServerTerminator>> protocol) {
+        protocol.join(Flow.fromGraph(new SocketStage(connection, first)))
                 .addAttributes(HttpAttributes$.MODULE$
                         .remoteAddress(connection.client())
                         .and(Http$.MODULE$.cancellationStrategyAttributeForDelay(settings.streamCancellationDelay())))
                 .run(system)
-                .foreach(
-                        terminator -> {
-                            connections.registerConnection(terminator, system.dispatcher());
-                            return connection
-                                    .closed()
-                                    .whenComplete((done, failure) -> connections.removeConnection(terminator));
-                        },
-                        system.dispatcher());
+                .foreach(terminator -> register(connection, terminator), system.dispatcher());
+    }
+
+    private CompletionStage<Done> register(Connection connection, ServerTerminator terminator) {
+        connections.registerConnection(terminator, system.dispatcher());
+        return connection.closed().whenComplete((done, failure) -> connections.removeConnection(terminator));
     }
 
     /** Lets running calls finish within the grace period, and then ends all connections. */

@@ -1,6 +1,7 @@
 package io.actd.api.http1;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -12,11 +13,8 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.http.impl.engine.server.HttpAttributes;
 import org.apache.pekko.http.impl.engine.server.ServerTerminator;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
-import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.stream.ActorAttributes;
@@ -89,6 +87,13 @@ public final class Http1Connection
         return new Tuple2<>(logic, logic);
     }
 
+    /** A handler for a server that reads a request again. That request has its response, and is not carried out again. */
+    static Function<HttpRequest, CompletionStage<HttpResponse>> beginningWith(
+            HttpResponse response, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        var ready = new ArrayDeque<>(List.of(response));
+        return request -> ready.isEmpty() ? handler.apply(request) : CompletableFuture.completedFuture(ready.remove());
+    }
+
     private final class Logic extends TimerGraphStageLogic implements InHandler, OutHandler, ServerTerminator {
         private final Attributes attributes;
         private final Consumer<HttpResponse> onResponse = createAsyncCallback(this::respond)::invoke;
@@ -138,7 +143,7 @@ public final class Http1Connection
             var bytes = received.toArrayUnsafe();
             var body = call == null ? null : call.body(bytes);
             if (body == null) {
-                call = ShortCall.parse(bytes, session != null, blankRequest());
+                call = ShortCall.parse(bytes, client(), session);
                 body = call == null ? null : call.body(bytes);
             }
             if (call == null || body == null || bytes.length > body.end()) {
@@ -152,15 +157,11 @@ public final class Http1Connection
             }
         }
 
-        private HttpRequest blankRequest() {
-            var client = attributes
+        private InetSocketAddress client() {
+            return attributes
                     .getAttribute(HttpAttributes.RemoteAddress.class)
                     .orElseThrow()
                     .address();
-            var blank = HttpRequest.create().addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client));
-            return session == null
-                    ? blank
-                    : blank.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
         }
 
         private void respond(HttpResponse response) {
@@ -172,10 +173,7 @@ public final class Http1Connection
                 if (ending) completeStage();
                 return;
             }
-            // The full server reads the request again, but the request is not carried out again.
-            var ready = new ArrayDeque<>(List.of(ending ? response.addHeader(Connection.create("close")) : response));
-            handOver(request ->
-                    ready.isEmpty() ? handler.apply(request) : CompletableFuture.completedFuture(ready.remove()));
+            handOver(beginningWith(ending ? response.addHeader(Connection.create("close")) : response, handler));
         }
 
         @SuppressWarnings("NullAway") // without TLS there is no session

@@ -1,5 +1,6 @@
 package io.actd.api.http1;
 
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,12 +11,16 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.scaladsl.model.IllegalUriException;
@@ -55,9 +60,9 @@ final class ShortCall {
     /**
      * Null unless the bytes begin with the whole head of a short call.
      *
-     * @param blank a request with the attributes of the connection
+     * @param session null without TLS
      */
-    static @Nullable ShortCall parse(byte[] bytes, boolean secure, HttpRequest blank) {
+    static @Nullable ShortCall parse(byte[] bytes, InetSocketAddress client, @Nullable SSLSession session) {
         var head = HEAD.matcher(new String(bytes, 0, Math.min(bytes.length, MAX_BYTES), StandardCharsets.ISO_8859_1));
         if (!head.lookingAt()) return null;
         var values = new HashMap<String, String>();
@@ -73,13 +78,15 @@ final class ShortCall {
         var host = values.getOrDefault("host", "");
         if (length == null || !HOST.matcher(host).matches()) return null;
         if (!values.getOrDefault("connection", "keep-alive").equalsIgnoreCase("keep-alive")) return null;
+        var blank = HttpRequest.create().addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client));
+        if (session != null) blank = blank.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
         try {
             var type = values.get("content-type");
             return new ShortCall(
                     Arrays.copyOf(bytes, length.start(2)),
                     Arrays.copyOfRange(bytes, length.end(2), head.end()),
                     blank.withMethod(HttpMethods.POST)
-                            .withUri((secure ? "https://" : "http://") + host + head.group(1))
+                            .withUri((session != null ? "https://" : "http://") + host + head.group(1))
                             .withHeaders(headers),
                     type == null ? ContentTypes.APPLICATION_OCTET_STREAM : ContentTypes.parse(type));
         } catch (IllegalUriException | IllegalArgumentException | NoSuchElementException malformed) {

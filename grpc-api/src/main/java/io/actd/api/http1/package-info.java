@@ -1,5 +1,5 @@
 /**
- * HTTP/1 for the client port (ADR 12). One stage serves the short calls of the JSON gateway. At the first other request or response,
+ * HTTP/1 for the client port (ADR 12). This package serves the short calls of the JSON gateway. At the first other request or response,
  * it gives the connection to pekko-http's server. So pekko-http judges all unusual and malformed input.
  */
 @NullMarked

@@ -103,7 +103,7 @@ public final class Connection {
      *
      * @param whenWritable runs in the poller's task when the socket takes more of that rest
      */
-    ByteString write(ByteString bytes, Runnable whenWritable) {
+    public ByteString write(ByteString bytes, Runnable whenWritable) {
         movedNanos = System.nanoTime();
         var rest = bytes;
         try {
@@ -121,6 +121,18 @@ public final class Connection {
             reset(e);
         }
         return rest;
+    }
+
+    /** Runs a step of this connection on the default dispatcher. If the step throws, the connection is reset. */
+    public void execute(ActorSystem system, Runnable step) {
+        system.dispatcher().execute(() -> {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                reset(e);
+                throw e;
+            }
+        });
     }
 
     /** Resets the connection with a {@link TimeoutException} when no byte has moved for that time. */

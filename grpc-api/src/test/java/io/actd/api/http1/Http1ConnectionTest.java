@@ -10,12 +10,12 @@ import io.actd.environment.Memory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client can not tell whether the stage or pekko-http's server answers it. */
+/** A client can not tell whether {@link DirectCalls}, the stage or pekko-http's server answers it. */
 @Timeout(60)
 class Http1ConnectionTest {
     private static final String KEY = "{\"key\":\"YQ==\"}";
@@ -100,6 +100,8 @@ class Http1ConnectionTest {
         ask(PUT);
         var before = ask(post("kv/range", KEY, ""));
         assertEquals(OK, before.getFirst());
+        assertEquals(OK, ask(post("maintenance/status", "{}", "")).getFirst());
+        assertEquals(before, ask(post("kv/range", KEY, "")));
         assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/range", "{}", "")).getFirst());
         assertEquals(before, ask(post("kv/range", KEY, "")));
     }
@@ -108,6 +110,26 @@ class Http1ConnectionTest {
     void writeWithAStreamedAnswer_isCarriedOutOnce() throws IOException {
         assertTrue(ask(post("kv/put", KEY, "TE: trailers\r\n")).contains("Transfer-Encoding: chunked"));
         assertEquals(1, writes());
+    }
+
+    @Test
+    void errorAsTheFirstAnswer_leavesTheConnectionUsable() throws IOException {
+        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/put", "{}", "")).getFirst());
+        assertEquals(OK, ask(PUT).getFirst());
+        assertEquals(1, writes());
+    }
+
+    @Test
+    void clientReadsLate_getsEveryAnswerWhole() throws IOException {
+        ask(post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(15_000) + "\"}", ""));
+        var range = post("kv/range", KEY, "");
+        var answer = ask(range);
+        int moreThanTheSocketHolds = 400;
+        for (int i = 0; i < moreThanTheSocketHolds; i++) {
+            send(range);
+            new Calls(server).get("b"); // meanwhile the server answers
+        }
+        for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(answer, response());
     }
 
     @Test
@@ -169,7 +191,7 @@ class Http1ConnectionTest {
 
     @Test
     void usualHead_isAShortCall_withAnyShortBody() {
-        var call = ShortCall.parse(PUT.getBytes(StandardCharsets.UTF_8), false, HttpRequest.create());
+        var call = ShortCall.parse(PUT.getBytes(StandardCharsets.UTF_8), new InetSocketAddress(1), null);
         var longer = post("kv/put", " ".repeat(1000), "").getBytes(StandardCharsets.UTF_8);
         assertEquals(new ShortCall.Body(longer.length - 1000, longer.length), call.body(longer));
         assertNull(call.body(post("kv/put", " ".repeat(ShortCall.MAX_BYTES), "").getBytes(StandardCharsets.UTF_8)));
