@@ -14,8 +14,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 @Isolated
 class DiskFullIT {
-    /** Less than the space that LevelDB and the flood need. */
-    private static final int SOON_FULL = 120;
+    /** MiB: less than the 56 that LevelDB keeps free and the 50 of the flood together. */
+    private static final int SOON_FULL = 90;
 
     @RegisterExtension
     final Cluster cluster = new Cluster();
