@@ -1,5 +1,6 @@
 package io.actd.simulation.fault;
 
+import io.actd.join.JoinMessage.Described;
 import io.actd.simulation.check.Calm;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.cluster.Machine.End;
@@ -106,9 +107,19 @@ public final class Repairs {
         its.refused.run();
         its.stage = Stage.MENDING;
         calm.wrongs();
-        boolean dispensable = machines.stream().filter(Machine::isInService).count() >= 3;
+        boolean dispensable = machines.stream().filter(Machine::isInService).count() >= 3
+                && machines.stream().noneMatch(Repairs::knowsTooFewVoters);
         if (dispensable && its.replace) changes.replaceDamaged(machine, its.asLearner, calm::rights);
         else process.after(random.nextLong(LONGEST_NANOS), "mend", () -> mend(its));
+    }
+
+    /** A member whose identity was damaged in its first start comes back as a learner, and can not stand in for another yet. */
+    private static boolean knowsTooFewVoters(Machine machine) {
+        return machine.describe(machine.memberId()) instanceof Described seen
+                && seen.cluster().members().stream()
+                                .filter(member -> !member.getIsLearner())
+                                .count()
+                        < 3;
     }
 
     private void mend(Case its) {
