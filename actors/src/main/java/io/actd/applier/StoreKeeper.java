@@ -4,6 +4,7 @@ import io.actd.backend.BufferedBackend;
 import io.actd.copy.StoreDirectories;
 import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;
+import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.MvccStore.CompactionRun;
 import io.actd.raft.SnapshotMark;
 import io.actd.state.StateMachine;
@@ -12,6 +13,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -57,6 +60,8 @@ public final class StoreKeeper extends AbstractMatchingBehavior<StoreKeeper.Comm
         INSTANCE
     }
 
+    private record Defragmented(@Nullable Throwable failure) implements Command {}
+
     /** A flush is durable. */
     public record Flushed(SnapshotMark mark) {}
 
@@ -80,6 +85,7 @@ public final class StoreKeeper extends AbstractMatchingBehavior<StoreKeeper.Comm
     private final List<AfterFlush> waitingForFlush = new ArrayList<>();
     private String openName;
     private boolean awaitingFlush;
+    private boolean defragmenting;
     private @Nullable CompactionRun run;
     private long runBegunNanos;
 
@@ -124,6 +130,7 @@ public final class StoreKeeper extends AbstractMatchingBehavior<StoreKeeper.Comm
                 releaseFlushed();
             }
             case Replaced replaced -> onReplaced(replaced);
+            case Defragmented done -> onDefragmented(done.failure());
             case RemoveBatch next -> onRemoveBatch();
         }
         return this;
@@ -202,7 +209,24 @@ public final class StoreKeeper extends AbstractMatchingBehavior<StoreKeeper.Comm
                     .addKeyValue("compact-revision", current.revision())
                     .log("finished scheduled compaction");
             metrics.compacted(clock.nanoTime() - runBegunNanos);
+            defragmentIfWorthIt();
             beginCompaction();
         }
+    }
+
+    /** The engine would keep removed rows for long, and they count towards the quota. Another task frees them, so flushes go on. */
+    private void defragmentIfWorthIt() {
+        if (defragmenting || !state.store().isFragmented()) return;
+        defragmenting = true;
+        var done = CompletableFuture.runAsync(
+                () -> state.defragment(LockSupport::parkNanos), getContext().getExecutionContext());
+        getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
+    }
+
+    private void onDefragmented(@Nullable Throwable failure) {
+        defragmenting = false;
+        if (failure == null) defragmentIfWorthIt();
+        else if (!(failure instanceof BackendClosed || failure.getCause() instanceof BackendClosed))
+            getContext().getLog().warn("the space of compacted revisions could not be given back", failure);
     }
 }

@@ -16,7 +16,9 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import java.io.File;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -31,10 +33,13 @@ class DefragmentTest {
     private static final int VALUE_BYTES = 100_000;
 
     private LiveServer server;
+    private File storeDir;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         server = LiveServer.start(dir);
+        storeDir = dir.resolve("member/snap").toFile();
+        assertTrue(storeDir.isDirectory());
     }
 
     @AfterEach
@@ -56,17 +61,37 @@ class DefragmentTest {
                 StatusResponse.getDefaultInstance());
     }
 
-    @Test
-    void spaceOfRemovedRows_comesBack_whileOthersWrite() throws Exception { // spec MT-11
+    private void putAndCompact(int values) {
         var random = new Random(1);
         long revision = 0;
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < values; i++) {
             byte[] value = new byte[VALUE_BYTES];
             random.nextBytes(value);
             revision = put(ByteString.copyFrom(value));
         }
         var compaction = CompactionRequest.newBuilder().setRevision(revision).build();
         server.call("etcdserverpb.KV/Compact", compaction, CompactionResponse.getDefaultInstance());
+    }
+
+    @Test
+    void muchSpaceOfRemovedRows_comesBackByItself() throws Exception {
+        putAndCompact(300);
+        var state = server.member().state();
+        LiveServer.await("the rows are removed", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
+        // Asks the files, because the size in a status may be from before the Puts.
+        LiveServer.await("the files shrink", () -> bytesBelow(storeDir) < 50L * VALUE_BYTES);
+    }
+
+    private static long bytesBelow(File file) {
+        var inner = file.listFiles();
+        return inner == null
+                ? file.length()
+                : Arrays.stream(inner).mapToLong(DefragmentTest::bytesBelow).sum();
+    }
+
+    @Test
+    void spaceOfRemovedRows_comesBack_whileOthersWrite() throws Exception { // spec MT-11
+        putAndCompact(150); // too few for the member to defragment by itself
         var defragmented = new CompletableFuture<DefragmentResponse>();
         Thread.ofPlatform()
                 .start(() -> defragmented.complete(server.call(
@@ -75,7 +100,7 @@ class DefragmentTest {
                         DefragmentResponse.getDefaultInstance())));
         while (!defragmented.isDone()) put(bytes("small"));
         assertEquals(DefragmentResponse.getDefaultInstance(), defragmented.get(1, TimeUnit.SECONDS));
-        assertTrue(status().getDbSize() < 100L * VALUE_BYTES, "it is small at once, so that an alarm may be ended");
+        assertTrue(status().getDbSize() < 50L * VALUE_BYTES, "it is small at once, so that an alarm may be ended");
     }
 
     private String downgrade(DowngradeAction action, String version) {

@@ -27,6 +27,8 @@ public final class MvccStore {
     /** About how many bytes are rewritten at a time when space is given back. */
     private static final long SLICE_BYTES = 4 << 20;
 
+    private static final long WORTH_RECLAIMING_BYTES = 16 << 20;
+
     /** Sorts behind every id of eight bytes, and behind every name. */
     private static final byte[] BEHIND_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
     // A read picks its revision, reads without any lock, and then looks at the compacted revision again. If that has
@@ -48,6 +50,8 @@ public final class MvccStore {
     private final Operations operations = new Operations();
     // Keys and values of all rows of bucket key; those of other buckets are few and small.
     private final StoredRows storedRows;
+    private final Object defragmenting = new Object();
+    private volatile long reclaimedBytes;
     // Monotonic.
     private volatile long revision;
     // Monotonic; raised before anything is removed.
@@ -367,6 +371,18 @@ public final class MvccStore {
      * @param pause called after each slice with the nanoseconds that it took, to let others have disk and processor
      */
     public void defragment(LongConsumer pause) {
+        synchronized (defragmenting) {
+            reclaimedBytes = storedRows.removedBytes();
+            reclaimSlices(pause);
+        }
+    }
+
+    /** Whether compactions have removed enough since the last {@link #defragment}: 16 MiB, and a quarter of the rows that are left. */
+    public boolean isFragmented() {
+        return storedRows.removedBytes() - reclaimedBytes >= Math.max(WORTH_RECLAIMING_BYTES, sizeInUseBytes() / 4);
+    }
+
+    private void reclaimSlices(LongConsumer pause) {
         long end = revision + 1;
         long step = Math.max(1, end / Math.max(1, sizeBytes() / SLICE_BYTES));
         for (long from = 0; from < end; from += step) {
