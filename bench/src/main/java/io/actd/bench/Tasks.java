@@ -231,20 +231,23 @@ final class Tasks {
 
     private void defragment(Target target) throws Exception {
         for (int i = 0; i < 2; i++) Workloads.fill(target, n -> Workloads.put("f", n), 200_000);
-        try (var client = target.client(1);
-                var operator = target.client(1)) {
-            Runnable put = () -> client.await(PUT, HOT_PUT);
-            long begun = System.nanoTime();
-            Workloads.repeat(target, () -> millisSince(begun) < 8000, put);
-            var before = Workloads.repeat(target, () -> millisSince(begun) < 9000, put);
-            note(target, "the slowest Put of one client in a second", before.maxMicros() / 1000);
-            Workloads.compact(target);
-            var done = CompletableFuture.runAsync(
-                    () -> operator.await(DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+        // h2load sends the Puts: a client in this JVM would add its own pauses.
+        var puts = H2Load.grpc("puts", HOT_PUT, Target.Members.LEADER, 1, 1);
+        try (var operator = target.client(1)) {
+            operator.connect(0);
+            puts.run(target, 8);
             note(
                     target,
-                    "the slowest Put during Defragment of 200 000 keys",
-                    Workloads.repeat(target, () -> !done.isDone(), put).maxMicros() / 1000);
+                    "the slowest Put of one client in two seconds",
+                    puts.run(target, 2).maxMicros() / 1000);
+            Workloads.compact(target);
+            var done = CompletableFuture.runAsync(
+                    () -> operator.await(DEFRAGMENT, DefragmentRequest.getDefaultInstance()),
+                    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
+            double slowest = 0;
+            do slowest = Math.max(slowest, puts.run(target, 2).maxMicros());
+            while (!done.isDone());
+            note(target, "the slowest Put during Defragment of 200 000 keys", slowest / 1000);
             done.join();
         }
     }
