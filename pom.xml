@@ -74,6 +74,8 @@
     <left.to.soak>soak</left.to.soak>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <short.life>-XX:TieredStopAtLevel=1</short.life>
+    <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
+    <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</quick.start>
     <test.jvms>2</test.jvms>
     <!-- Brings the long classes to the front: one that begins last keeps everything waiting. -->
     <test.order>alphabetical</test.order>
@@ -81,7 +83,7 @@
     <javac.fork>true</javac.fork>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as node's application.conf has it decide. -->
-    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${quick.start} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
