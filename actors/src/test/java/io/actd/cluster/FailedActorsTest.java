@@ -5,9 +5,9 @@ import static io.actd.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.environment.Failpoints;
 import io.actd.member.MemberEnd;
 import io.actd.protocol.ServerVersion;
+import io.actd.testkit.FailpointSchedule;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ class FailedActorsTest {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new Failpoints.Reached(name);
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
             });
             cluster.all().forEach(TestMember::start);
             ok(member.grant(7, 60));
@@ -59,7 +59,7 @@ class FailedActorsTest {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new Failpoints.Reached(name);
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
             });
             cluster.all().forEach(TestMember::start);
             cluster.all().forEach(each -> ok(each.put("k", "by " + each)));
@@ -75,7 +75,7 @@ class FailedActorsTest {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
             member.failpoints.arm("actor-loss-watch", name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new Failpoints.Reached(name);
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
             });
             member.start();
             cluster.member(2).start(); // the third member is away
@@ -105,7 +105,7 @@ class FailedActorsTest {
             var member = cluster.member(1);
             var now = new AtomicBoolean();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (now.get()) throw new Failpoints.Broken(name);
+                if (now.get()) throw new FailpointSchedule.Broken(name);
             });
             cluster.all().forEach(TestMember::start);
             var api = member.api();

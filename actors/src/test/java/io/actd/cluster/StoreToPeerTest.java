@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.copy.CopyFailpoints;
 import io.actd.door.MemberChange;
-import io.actd.environment.Failpoints;
-import io.actd.environment.Failpoints.Reached;
 import io.actd.peer.PeerMessage;
 import io.actd.peer.PeerMessage.SnapshotAck;
 import io.actd.peer.PeerMessage.SnapshotChunk;
@@ -17,6 +15,8 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Message;
+import io.actd.testkit.FailpointSchedule;
+import io.actd.testkit.FailpointSchedule.Reached;
 import io.actd.wal.WalFailpoints;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ class StoreToPeerTest {
             var failures = new AtomicInteger();
             for (var member : cluster.all()) {
                 member.failpoints.arm("actor-snapshot-sender", name -> {
-                    if (failures.incrementAndGet() <= 3) throw new Failpoints.Reached(name);
+                    if (failures.incrementAndGet() <= 3) throw new FailpointSchedule.Reached(name);
                 });
                 member.start();
             }

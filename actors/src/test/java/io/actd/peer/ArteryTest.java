@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.raft.SnapshotMark;
+import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -147,7 +148,7 @@ class ArteryTest {
      */
     @Test
     void membersWhoseInboxOpensAfterTheFirstMessage_areHeardForGood() throws Exception {
-        var url = "http://127.0.0.1:" + freePort();
+        var url = "http://127.0.0.1:" + Ports.free();
         one.knows(List.of(one.address(), new PeerAddress(3, List.of(url))));
         var starting = CompletableFuture.supplyAsync(() -> ArteryMember.startLate(3, url));
         one.await(() -> {
@@ -161,12 +162,6 @@ class ArteryTest {
                 one.transport.send(message);
                 while (!late.receive().equals(message)) {}
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

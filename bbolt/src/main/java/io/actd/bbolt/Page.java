@@ -72,11 +72,6 @@ final class Page {
         return copy(item, number(item + 4), number(item + 8), number(item + 12));
     }
 
-    /** Whether the value of a leaf's item is a bucket. */
-    boolean isBucket(int i) {
-        return (number(item(i)) & BUCKET) != 0;
-    }
-
     /** Of a branch. */
     long child(int i) {
         return Integer.toUnsignedLong(number(item(i) + 8)) | (long) number(item(i) + 12) << 32;

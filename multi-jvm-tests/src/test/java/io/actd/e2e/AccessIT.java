@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;

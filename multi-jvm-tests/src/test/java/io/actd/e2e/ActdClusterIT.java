@@ -3,10 +3,11 @@ package io.actd.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.LogLines;
-import io.actd.e2e.server.Ports;
 import io.actd.e2e.server.Target;
+import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.actd.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.Rpc;
 import io.actd.e2e.cluster.Cluster;
@@ -13,11 +14,11 @@ import io.actd.e2e.server.Target;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.testkit.FailpointSchedule;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +69,8 @@ class FirstStartIT {
     @Tag("soak")
     void aloneAndKilledAtAStep_nextStartServes(String failpoint) {
         ServerConfig config = servers.configure(Target.underTest());
-        ServerProcess dying = servers.launch(config.withEnvironment(Map.of("ACTD_FAILPOINTS", failpoint + "=halt")));
+        ServerProcess dying =
+                servers.launch(config.withEnvironment(FailpointSchedule.environment(failpoint + "=halt")));
         assertEquals(ServerProcess.KILLED, dying.awaitExit(), failpoint);
         serves(servers.launch(config).awaitReady());
     }

@@ -3,6 +3,7 @@ package io.actd.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerProcess;

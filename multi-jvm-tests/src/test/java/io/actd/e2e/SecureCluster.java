@@ -1,11 +1,11 @@
 package io.actd.e2e;
 
-import io.actd.e2e.server.Ports;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.testkit.Authority;
+import io.actd.testkit.Ports;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import java.nio.file.Path;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
-import io.actd.e2e.server.Ports;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.testkit.Authority;
+import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

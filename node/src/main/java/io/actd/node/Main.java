@@ -26,6 +26,7 @@ import java.net.URLConnection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -105,19 +106,16 @@ public final class Main {
         log.atInfo().addKeyValue("args", args).log("Running: ");
         Validation.check(settings);
         var config = NodeConfig.of(settings);
-        Node.start(config, failpoints(environment), PROCESS);
+        var failpoints = new Failpoints();
+        if (environment.containsKey("ACTD_FAILPOINTS"))
+            ServiceLoader.load(Failpoints.Schedule.class)
+                    .findFirst()
+                    .orElseThrow(() -> new ConfigException("ACTD_FAILPOINTS needs actd-testkit in ACTD_CLASSPATH"))
+                    .arm(failpoints);
+        Node.start(config, failpoints, PROCESS);
         Systemd.notifyReady();
         SpareMemory.watch();
         return RUNNING;
-    }
-
-    /** For tests: the place at which the process dies (docs/failpoints.md). */
-    private static Failpoints failpoints(Map<String, String> environment) throws ConfigException {
-        try {
-            return Failpoints.parse(environment.getOrDefault("ACTD_FAILPOINTS", ""));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException("ACTD_FAILPOINTS: " + e.getMessage());
-        }
     }
 
     /** A configuration file replaces command line and environment (spec OP-7). */

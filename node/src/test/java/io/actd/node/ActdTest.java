@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.run.StartException;
+import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -46,12 +46,6 @@ class ActdTest {
         return new HashSet<>(Thread.getAllStackTraces().keySet());
     }
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     private Map<String, String> flags(String name, String peer, String cluster) {
         return Map.of(
                 "name", name,
@@ -64,7 +58,7 @@ class ActdTest {
     }
 
     private List<Actd> startThree() throws Exception {
-        for (var name : List.of("m1", "m2", "m3")) peers.put(name, "http://127.0.0.1:" + freePort());
+        for (var name : List.of("m1", "m2", "m3")) peers.put(name, "http://127.0.0.1:" + Ports.free());
         var cluster = String.join(
                 ",",
                 peers.entrySet().stream()
@@ -128,7 +122,7 @@ class ActdTest {
 
     @Test
     void memberOnRocksDb_keepsItsKeys_andRefusesTheOtherEngine() throws Exception {
-        var peer = "http://127.0.0.1:" + freePort();
+        var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
         flags.put("backend", "rocksdb");
         for (int life = 1; life <= 2; life++) {
@@ -163,9 +157,9 @@ class ActdTest {
 
     @Test
     void httpHasItsOwnPort_clientUrlsServeGrpcAlone() throws Exception { // spec operations.md §7.1
-        var peer = "http://127.0.0.1:" + freePort();
+        var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));
-        var http = "http://127.0.0.1:" + freePort();
+        var http = "http://127.0.0.1:" + Ports.free();
         flags.put("listen-client-http-urls", http);
         try (var member = Actd.start(flags);
                 var client = Client.builder()

@@ -13,6 +13,7 @@ import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.MvccStore;
+import io.actd.testkit.FailpointSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -76,9 +77,9 @@ final class SplitBackendTest {
 
     private void interrupt(Backend store, WriteBatch batch) {
         failpoints.arm(BETWEEN, name -> {
-            throw new Failpoints.Reached(name);
+            throw new FailpointSchedule.Reached(name);
         });
-        assertThrows(Failpoints.Reached.class, () -> store.write(batch, true));
+        assertThrows(FailpointSchedule.Reached.class, () -> store.write(batch, true));
         failpoints.disarm(BETWEEN);
     }
 

@@ -13,10 +13,9 @@ import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
+import io.actd.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +40,8 @@ class EtcdLogTest {
     @BeforeEach
     void freePorts() throws IOException {
         Assumptions.assumeTrue(installed("etcd") && installed("etcdctl"), "no etcd on the path");
-        clientUrl = "http://127.0.0.1:" + freePort();
-        peerUrl = "http://127.0.0.1:" + freePort();
+        clientUrl = "http://127.0.0.1:" + Ports.free();
+        peerUrl = "http://127.0.0.1:" + Ports.free();
     }
 
     @Test
@@ -157,12 +156,6 @@ class EtcdLogTest {
     /** Spec FM-42: field 2, the method, after the id. */
     private static boolean startsAsV2(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1).contains("/0/");
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static boolean installed(String program) {

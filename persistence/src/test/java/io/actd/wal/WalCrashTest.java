@@ -4,12 +4,12 @@ import static io.actd.wal.WalFixture.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.environment.Failpoints.Reached;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMark;
+import io.actd.testkit.FailpointSchedule.Reached;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

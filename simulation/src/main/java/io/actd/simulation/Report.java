@@ -53,9 +53,4 @@ public record Report(
     public boolean hasLosses() {
         return powerLosses > 0 || faults.containsKey(Fault.Kind.POWER_LOSS_OF_ALL);
     }
-
-    /** The number of faults that took effect. */
-    public int faultCount() {
-        return faults.values().stream().mapToInt(Integer::intValue).sum();
-    }
 }

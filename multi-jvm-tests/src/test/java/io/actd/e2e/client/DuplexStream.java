@@ -1,6 +1,5 @@
 package io.actd.e2e.client;
 
-import io.actd.e2e.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -11,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A streaming call that reads answers as fast as it can and keeps them all in order. */
@@ -75,17 +73,6 @@ public final class DuplexStream<Q, R> implements AutoCloseable {
             }
             failIfEnded();
             return Optional.empty();
-        });
-    }
-
-    /** Waits for the first answer for which the property holds. */
-    public R awaitFirst(String what, Predicate<R> property) {
-        return Await.value(what, TIMEOUT, () -> {
-            Optional<R> found = answers().stream().filter(property).findFirst();
-            if (found.isEmpty()) {
-                failIfEnded();
-            }
-            return found;
         });
     }
 

@@ -9,7 +9,6 @@ import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.LeaseRevokeResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.List;
@@ -50,14 +49,6 @@ public final class NewerFields {
     /** Allows splitting of large answers. */
     public static void fragment(WatchCreateRequest.Builder request) {
         set(request, CREATE_FRAGMENT, 1);
-    }
-
-    /** Whether the next answer continues this one. */
-    public static boolean isFragment(WatchResponse response) {
-        return response.getUnknownFields()
-                .getField(RESPONSE_FRAGMENT)
-                .getVarintList()
-                .contains(1L);
     }
 
     /** Compares the lease of the pair. */

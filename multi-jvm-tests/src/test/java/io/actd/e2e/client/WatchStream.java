@@ -5,7 +5,6 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCancelRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
-import io.etcd.jetcd.api.WatchProgressRequest;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Channel;
@@ -45,13 +44,6 @@ public final class WatchStream implements AutoCloseable {
     public void cancel(long watchId) {
         stream.send(WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watchId))
-                .build());
-    }
-
-    /** Asks for a progress notification. */
-    public void requestProgress() {
-        stream.send(WatchRequest.newBuilder()
-                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build());
     }
 

@@ -2,10 +2,10 @@ package io.actd.e2e.cluster;
 
 import com.google.common.base.Throwables;
 import io.actd.e2e.load.Recording;
-import io.actd.e2e.server.Ports;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

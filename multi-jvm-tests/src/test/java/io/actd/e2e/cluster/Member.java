@@ -1,7 +1,7 @@
 package io.actd.e2e.cluster;
 
 import com.google.protobuf.ByteString;
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.Rpc;
 import io.actd.e2e.load.Server;

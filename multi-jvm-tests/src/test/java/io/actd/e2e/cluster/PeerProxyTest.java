@@ -3,8 +3,8 @@ package io.actd.e2e.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.actd.e2e.Await;
-import io.actd.e2e.server.Ports;
+import io.actd.e2e.client.Await;
+import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

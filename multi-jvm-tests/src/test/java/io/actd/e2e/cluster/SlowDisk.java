@@ -1,8 +1,9 @@
 package io.actd.e2e.cluster;
 
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
+import io.actd.testkit.FailpointSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ record SlowDisk(Path mark) {
 
     /** The environment variables with which the process can have syncs of this length. */
     Map<String, String> environment(Duration sync) {
-        return Map.of("ACTD_FAILPOINTS", "wal-in-sync=sleep(" + sync.toMillis() + ")@" + mark);
+        return FailpointSchedule.environment("wal-in-sync=sleep(" + sync.toMillis() + ")@" + mark);
     }
 
     /** Makes syncs slow, and returns once a sync has taken long. */

@@ -1,6 +1,6 @@
 package io.actd.e2e.load;
 
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.CompactionRequest;
 import java.time.Duration;

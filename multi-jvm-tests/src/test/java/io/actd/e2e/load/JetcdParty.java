@@ -2,7 +2,7 @@ package io.actd.e2e.load;
 
 import com.google.protobuf.ByteString;
 import io.actd.check.History;
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.protocol.mvcc.Event;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;

@@ -3,7 +3,7 @@ package io.actd.e2e.load;
 import com.google.protobuf.ByteString;
 import io.actd.check.History;
 import io.actd.check.Reigns;
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Target;
 import io.actd.protocol.api.LeaseRevokeRequest;

@@ -2,7 +2,7 @@ package io.actd.e2e.load;
 
 import io.actd.check.History;
 import io.actd.check.KeyRange;
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.mvcc.Event;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.actd.e2e.measure;
 
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.cluster.Cluster;
 import io.actd.e2e.cluster.Member;
 import io.actd.e2e.load.Flood;

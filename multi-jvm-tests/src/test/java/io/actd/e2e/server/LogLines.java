@@ -1,6 +1,6 @@
 package io.actd.e2e.server;
 
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.actd.e2e.server;
 
-import io.actd.e2e.Await;
+import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.StatusRequest;

@@ -1,5 +1,6 @@
 package io.actd.e2e.server;
 
+import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -22,7 +22,7 @@ public record WalFile(Path path, List<Record> records) {
     public record Record(long begin, long end, String text) {}
 
     /** The only segment of a small member. */
-    static WalFile onlyOne(Path walDir) {
+    public static WalFile onlyOne(Path walDir) {
         List<Path> segments = segments(walDir);
         if (segments.size() != 1) {
             throw new AssertionError("segments: " + segments);
@@ -74,18 +74,18 @@ public record WalFile(Path path, List<Record> records) {
     }
 
     /** The offset of the first unused byte. */
-    long end() {
+    public long end() {
         return records.get(records.size() - 1).end();
     }
 
     /** The number of records with this text that end before the offset. */
-    long countBefore(long offset, String text) {
+    public long countBefore(long offset, String text) {
         return records.stream()
                 .filter(record -> record.end() <= offset && record.text().contains(text))
                 .count();
     }
 
-    static void truncate(Path file, long size) {
+    public static void truncate(Path file, long size) {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.setLength(size);
         } catch (IOException e) {

@@ -5,10 +5,13 @@ import io.actd.corruption.CorruptionChecks;
 import io.actd.environment.SystemDisk;
 import io.actd.member.MemberConfig.AutoCompaction;
 import io.actd.member.MemberConfig.Reconfiguration;
+import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
+import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.Settings;
 import io.actd.node.flag.Url;
+import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
 import io.actd.wal.Wal;
@@ -243,6 +246,24 @@ public record NodeConfig(
         // A member that has been in a cluster needs no name server to go on with it.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
         return SrvRecords.founders("dns:", domain, settings.text("discovery-srv-name"), name, own);
+    }
+
+    /**
+     * Reads flags by their names without dashes.
+     *
+     * @throws IllegalArgumentException if a flag is unknown, or its value makes no sense
+     */
+    public static NodeConfig parse(Map<String, String> flags) {
+        List<String> words = flags.entrySet().stream()
+                .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+                .toList();
+        try {
+            var settings = CommandLine.parse(FlagTable.load(), words);
+            Validation.check(settings);
+            return of(settings);
+        } catch (UsageException | ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private static History history(Settings settings) {

@@ -1,6 +1,7 @@
 package io.actd.node.run;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.actd.environment.Clock;
 import io.actd.peer.PeerNetwork;
 import java.util.Optional;
@@ -8,14 +9,16 @@ import java.util.Optional;
 /** The program in which a member runs: {@code bin/actd}, or one that embeds the member. */
 public interface Program {
     /** Settings of Pekko that win over the member's own. */
-    Config overrides();
+    default Config overrides() {
+        return ConfigFactory.empty();
+    }
 
     /**
      * Called before the first client is let in.
      *
      * @param stop ends the member in good order and returns then
      */
-    void beforeServing(Runnable stop);
+    default void beforeServing(Runnable stop) {}
 
     /** The member ends by itself, at most once; must not block. */
     void ended(Exit exit, String reason);

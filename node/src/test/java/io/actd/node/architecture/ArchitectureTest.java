@@ -2,15 +2,21 @@ package io.actd.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -20,9 +26,11 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** {@code raft ← persistence ← actors ← grpc-api ← node}, and the doors to the outside (ARCHITECTURE.md). */
@@ -102,6 +110,34 @@ class ArchitectureTest {
                     .beFreeOfCycles()
                     .check(OURS);
         }
+    }
+
+    /** Covers the modules that are not on this class path, such as the tools and the simulation. */
+    @Test
+    void no_imports_go_in_circles_in_any_module() throws IOException {
+        var uses = GraphBuilder.directed().<String>build();
+        var line = Pattern.compile("(?m)^(?:package|import|import static) (io\\.actd(?:\\.[a-z]\\w*)+)");
+        for (var module : Objects.requireNonNull(new File("..").listFiles())) {
+            var sources = module.toPath()
+                    .resolve(module.getName().equals("multi-jvm-tests") ? "src/test/java" : "src/main/java");
+            if (!Files.isDirectory(sources)) continue;
+            try (var files = Files.walk(sources)) {
+                for (var file : files.filter(Files::isRegularFile).toList()) {
+                    var names = line.matcher(Files.readString(file))
+                            .results()
+                            .map(found -> found.group(1))
+                            .distinct()
+                            .toList();
+                    names.stream().skip(1).forEach(used -> uses.putEdge(names.getFirst(), used));
+                }
+            }
+        }
+        assertTrue(uses.nodes().contains("io.actd.simulation"));
+        assertEquals(
+                List.of(),
+                uses.edges().stream()
+                        .filter(use -> Graphs.reachableNodes(uses, use.target()).contains(use.source()))
+                        .toList());
     }
 
     @Test

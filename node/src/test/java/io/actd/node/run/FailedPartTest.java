@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Main;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.actd.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +21,8 @@ class FailedPartTest {
     @ValueSource(strings = {"lessor", "space-watch", "cluster-view"})
     void error_endsTheProcess_andStandardErrorSaysWhy(String actor) throws Exception {
         var said = dir.resolve("stderr");
-        var peerUrl = "http://127.0.0.1:" + freePort();
-        var clientUrl = "http://127.0.0.1:" + freePort();
+        var peerUrl = "http://127.0.0.1:" + Ports.free();
+        var clientUrl = "http://127.0.0.1:" + Ports.free();
         var builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -50,12 +49,6 @@ class FailedPartTest {
             assertTrue(text.contains("actd: " + actor + " ended: failpoint actor-" + actor + " reached\n"), text);
         } finally {
             process.destroyForcibly();
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -8,8 +8,7 @@ import io.actd.join.ClusterEnquiry;
 import io.actd.join.JoinMessage.NotReady;
 import io.actd.node.Main;
 import io.actd.peer.PeerConfig;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.actd.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +29,7 @@ class QuarantineTest {
 
     @Test
     void quarantinedProcess_saysSo_andEndsWith75() throws Exception {
-        int peerPort = freePort();
+        int peerPort = Ports.free();
         var log = dir.resolve("log");
         var process = start(peerPort, log);
         var url = "http://127.0.0.1:0";
@@ -62,7 +61,7 @@ class QuarantineTest {
 
     private Process start(int peerPort, Path log) throws Exception {
         var peerUrl = "http://127.0.0.1:" + peerPort;
-        var clientUrl = "http://127.0.0.1:" + freePort();
+        var clientUrl = "http://127.0.0.1:" + Ports.free();
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -78,11 +77,5 @@ class QuarantineTest {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-    }
-
-    private static int freePort() throws Exception {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,8 +1,9 @@
-package io.actd.environment;
+package io.actd.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.environment.Failpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,22 +30,22 @@ class FailpointsTest {
 
     @Test
     void spec_armsSeveralPlaces() {
-        var failpoints = Failpoints.parse("a-b=throw, c=sleep(0),d=throw(3)");
-        assertThrows(Failpoints.Reached.class, () -> failpoints.hit("a-b"));
+        var failpoints = FailpointSchedule.arm(new Failpoints(), "a-b=throw, c=sleep(0),d=throw(3)");
+        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("a-b"));
         failpoints.hit("c");
         failpoints.hit("d");
         failpoints.hit("d");
-        assertThrows(Failpoints.Reached.class, () -> failpoints.hit("d"));
-        Failpoints.parse("").hit("a-b");
+        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("d"));
+        FailpointSchedule.arm(new Failpoints(), "").hit("a-b");
     }
 
     @Test
     void placeWithAFile_actsOnlyWhileThereIsOne(@TempDir Path directory) throws IOException {
         var file = directory.resolve("now");
-        var failpoints = Failpoints.parse("a-b=throw@" + file);
+        var failpoints = FailpointSchedule.arm(new Failpoints(), "a-b=throw@" + file);
         failpoints.hit("a-b");
         Files.createFile(file);
-        assertThrows(Failpoints.Reached.class, () -> failpoints.hit("a-b"));
+        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("a-b"));
         Files.delete(file);
         failpoints.hit("a-b");
     }
@@ -52,6 +53,6 @@ class FailpointsTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "a=", "a=stop", "a=halt(", "a=halt(x)", "A=halt", "a=halt@"})
     void anythingElse_isRefused(String spec) {
-        assertThrows(IllegalArgumentException.class, () -> Failpoints.parse(spec));
+        assertThrows(IllegalArgumentException.class, () -> FailpointSchedule.arm(new Failpoints(), spec));
     }
 }

@@ -1,4 +1,4 @@
-package io.actd.node;
+package io.actd.junit5.server;
 
 import io.actd.peer.PeerAddress;
 import io.actd.peer.PeerListener;

@@ -1,5 +1,10 @@
-package io.actd.simulation;
+package io.actd.simulation.cli;
 
+import io.actd.simulation.Cut;
+import io.actd.simulation.Flaw;
+import io.actd.simulation.Plan;
+import io.actd.simulation.Report;
+import io.actd.simulation.Simulation;
 import io.actd.simulation.campaign.Campaign;
 import io.actd.simulation.campaign.Failure;
 import io.actd.simulation.campaign.FailurePrinter;

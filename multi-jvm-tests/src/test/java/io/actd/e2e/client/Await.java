@@ -1,4 +1,4 @@
-package io.actd.e2e;
+package io.actd.e2e.client;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

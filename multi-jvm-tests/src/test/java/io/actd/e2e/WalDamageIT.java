@@ -1,4 +1,4 @@
-package io.actd.e2e.wal;
+package io.actd.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +11,7 @@ import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.e2e.wal.WalFile;
 import io.etcd.jetcd.api.KeyValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
