@@ -8,6 +8,7 @@ import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,17 @@ public final class BufferedBackend implements AutoCloseable {
             // If a flush ended in between, the engine is newer than the layers taken, which would override it.
             if (seen == layers) return merge(seen, engineRows, bucket, from, to);
             engineRows.close();
+        }
+    }
+
+    /** As {@link Backend#forEach}, for a whole bucket. Writer thread. */
+    public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> rows) {
+        if (layers.pending.isEmpty() && layers.flushing == null) {
+            engine.forEach(bucket, new byte[0], null, rows);
+            return;
+        }
+        try (var cursor = scan(bucket, new byte[0], null)) {
+            while (cursor.next()) rows.accept(cursor.key(), cursor.value());
         }
     }
 

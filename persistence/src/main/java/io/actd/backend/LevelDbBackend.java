@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
@@ -72,6 +73,9 @@ public final class LevelDbBackend implements Backend {
     private final Duration closePatience;
     private final UseGuard guard = new UseGuard();
     private volatile @Nullable Size lastSize;
+    /** Until then all rows are in tables: LevelDB makes a table of its log when it opens. */
+    private volatile boolean written;
+
     private volatile List<String> syncedLogs = List.of();
 
     /** Whether rows may have been removed since all tables were merged. */
@@ -194,11 +198,34 @@ public final class LevelDbBackend implements Backend {
             var cursor = new PrefixCursor(iterator, bucket.number(), end);
             opened = true;
             return cursor;
-        } catch (DBException e) {
+        } catch (RuntimeException e) {
             throw failed(e);
         } finally {
             if (!opened) guard.exit();
         }
+    }
+
+    @Override
+    public void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
+        byte[][] last = {null};
+        if (library == Library.LEVELDB && !written) {
+            try (var tables = new TableScan(
+                    new SystemDisk(), directory.toPath(), guarded(() -> db.getProperty("leveldb.sstables")))) {
+                tables.tell((stored, value) -> {
+                    if (stored[0] != bucket.number()) return stored[0] < bucket.number();
+                    var key = Arrays.copyOfRange(stored, 1, stored.length);
+                    if (to != null && Arrays.compareUnsigned(key, to) >= 0) return false;
+                    if (last[0] == null && Arrays.compareUnsigned(key, from) < 0) return true;
+                    last[0] = key;
+                    rows.accept(key, value);
+                    return true;
+                });
+                return;
+            } catch (IOException mergedOrDamaged) {
+                // LevelDB reads the rest, and reports any damage.
+            }
+        }
+        Backend.super.forEach(bucket, last[0] == null ? from : Arrays.copyOf(last[0], last[0].length + 1), to, rows);
     }
 
     @Override
@@ -218,6 +245,7 @@ public final class LevelDbBackend implements Backend {
 
     @Override
     public void write(WriteBatch batch, boolean sync) {
+        written = true;
         this.<@Nullable Object>guarded(() -> {
             try (var rows = db.createWriteBatch()) {
                 long bytes = 0;

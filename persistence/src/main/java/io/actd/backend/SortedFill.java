@@ -35,8 +35,8 @@ public final class SortedFill {
     /** Follows each key: LevelDB's type of a put, and sequence number 1. */
     private static final byte[] PUT_FIRST = {1, 1, 0, 0, 0, 0, 0, 0};
 
-    private static final long MAGIC = 0xdb4775248b80fb57L;
-    private static final int FOOTER_BYTES = 48;
+    static final long MAGIC = 0xdb4775248b80fb57L;
+    static final int FOOTER_BYTES = 48;
     private static final int MANIFEST = 1;
 
     /** Level 1 may have 10 MB, each level below ten times as much as the one above it. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +150,12 @@ public final class SplitBackend implements Backend {
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
         return bucket == Bucket.KEY ? revisions.scan(bucket, from, watermark.limit(to)) : main.scan(bucket, from, to);
+    }
+
+    @Override
+    public void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
+        if (bucket == Bucket.KEY) revisions.forEach(bucket, from, watermark.limit(to), rows);
+        else main.forEach(bucket, from, to, rows);
     }
 
     @Override

@@ -11,7 +11,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Readers take no lock. The writer and a compaction take turns, a key at a time.
  */
 final class KeyIndex {
-    private volatile KeyNode root = KeyNode.Leaf.EMPTY;
+    private volatile KeyNode root;
+
+    KeyIndex(KeyNode root) {
+        this.root = root;
+    }
+
+    /** Keys that have a pair now. */
+    long liveKeys() {
+        return root.live;
+    }
 
     @Nullable
     KeyHistory get(byte[] key) {

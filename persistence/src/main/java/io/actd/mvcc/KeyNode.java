@@ -1,6 +1,7 @@
 package io.actd.mvcc;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,6 +222,21 @@ abstract sealed class KeyNode {
             return Branch.counted(new byte[][] {node.key(0), node.key(half)}, halves);
         }
         return node instanceof Branch branch && branch.children.length == 1 ? root(branch.children[0]) : node;
+    }
+
+    /** The root over these leaves, which are in order. Only a single leaf may be empty. */
+    static KeyNode over(List<LeafEntries> leaves) {
+        var nodes = leaves.stream().map(Leaf::counted).toArray(KeyNode[]::new);
+        while (nodes.length > 1) {
+            var parents = new KeyNode[Math.ceilDiv(nodes.length, MOST)];
+            for (int i = 0; i < parents.length; i++) {
+                var children = Arrays.copyOfRange(nodes, i * MOST, Math.min(nodes.length, (i + 1) * MOST));
+                parents[i] = Branch.counted(
+                        Arrays.stream(children).map(child -> child.key(0)).toArray(byte[][]::new), children);
+            }
+            nodes = parents;
+        }
+        return nodes[0];
     }
 
     private static <T> T[] closed(T[] items, int at) {

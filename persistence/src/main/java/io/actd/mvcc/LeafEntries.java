@@ -40,6 +40,11 @@ final class LeafEntries {
         this.histories = histories;
     }
 
+    /** Any number of entries, none of them packed. */
+    static LeafEntries loose(byte[][] keys, KeyHistory[] histories) {
+        return new LeafEntries(EMPTY.packed, 0, new char[keys.length], keys, histories);
+    }
+
     int size() {
         return offsets.length;
     }

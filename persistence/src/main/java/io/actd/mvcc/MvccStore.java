@@ -34,9 +34,9 @@ public final class MvccStore {
     // A read picks its revision, reads without any lock, and then looks at the compacted revision again. If that has
     // passed the revision of the read, pairs may be missing, and the answer is thrown away.
 
-    /** Called for each live pair while loading. */
+    /** Called while loading, for each live pair that has a lease. */
     @FunctionalInterface
-    public interface LivePairs {
+    public interface LeasedPairs {
         void pair(ByteString key, long lease);
     }
 
@@ -64,7 +64,7 @@ public final class MvccStore {
             BufferedBackend backend,
             Environment environment,
             StoreLoader loaded,
-            LivePairs livePairs,
+            LeasedPairs leasedPairs,
             long cacheBytes) {
         this.backend = backend;
         this.environment = environment;
@@ -74,7 +74,8 @@ public final class MvccStore {
         this.compactions = new Compactions(backend);
         this.openReads = new OpenReads(environment.clock());
         this.storedRows = new StoredRows(loaded.rows(), loaded.rowBytes());
-        this.keyCount = loaded.tell(livePairs);
+        this.keyCount = index.liveKeys();
+        loaded.tell(leasedPairs);
         long scheduled = StoreLoader.marked(backend.get(Bucket.META, Compactions.SCHEDULED));
         long finished = StoreLoader.marked(backend.get(Bucket.META, Compactions.FINISHED));
         // FM-66; R-9: never below the last accepted compaction.
@@ -84,16 +85,16 @@ public final class MvccStore {
     }
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
-    public static MvccStore load(BufferedBackend backend, Environment environment, LivePairs livePairs) {
-        return load(backend, environment, livePairs, DEFAULT_CACHE_BYTES);
+    public static MvccStore load(BufferedBackend backend, Environment environment, LeasedPairs leasedPairs) {
+        return load(backend, environment, leasedPairs, DEFAULT_CACHE_BYTES);
     }
 
-    /** As {@link #load(BufferedBackend, Environment, LivePairs)}, with a cache of so many bytes. */
+    /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
     public static MvccStore load(
-            BufferedBackend backend, Environment environment, LivePairs livePairs, long cacheBytes) {
+            BufferedBackend backend, Environment environment, LeasedPairs leasedPairs, long cacheBytes) {
         var loader = new StoreLoader();
-        loader.load(backend);
-        return new MvccStore(backend, environment, loader, livePairs, cacheBytes);
+        backend.forEach(Bucket.KEY, loader::add);
+        return new MvccStore(backend, environment, loader, leasedPairs, cacheBytes);
     }
 
     /** Main revision of the last finished write; 1 in a new store (spec R-1). */

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,67 @@ final class LevelDbBackendTest {
             }
             if (round % 3 == 1) reclaim(backend);
             backend.close();
+        }
+    }
+
+    private static List<String> each(Backend backend, Runnable atFirstRow) {
+        var seen = new ArrayList<String>();
+        backend.forEach(Bucket.KEY, bytes("k2"), bytes("k8"), (key, value) -> {
+            if (seen.isEmpty()) atFirstRow.run();
+            seen.add(text(key) + "=" + value.length);
+        });
+        return seen;
+    }
+
+    /** Replaces and removes rows, so that the tables of several levels overlap. Returns the rows that {@link #each} must see. */
+    private static List<String> churn(Backend backend, TreeMap<String, Integer> model, Random random) {
+        var batch = new WriteBatch();
+        for (int i = 0; i < 3000; i++) {
+            var key = "k" + random.nextInt(5000);
+            if (random.nextInt(4) == 0) {
+                model.remove(key);
+                batch.delete(Bucket.KEY, bytes(key));
+            } else {
+                model.put(key, random.nextInt(i % 500 == 0 ? 400_000 : 4000));
+                batch.put(Bucket.KEY, bytes(key), new byte[model.get(key)]);
+            }
+        }
+        batch.put(Bucket.META, bytes("k5"), bytes("other"));
+        backend.write(batch, true);
+        return model.subMap("k2", "k8").entrySet().stream()
+                .map(Object::toString)
+                .toList();
+    }
+
+    @Test
+    void forEach_seesTheNewestRows_alsoWhileTablesAreMerged() {
+        var model = new TreeMap<String, Integer>();
+        var random = new Random(1);
+        List<String> expected = List.of();
+        for (int round = 0; round < 7; round++) {
+            try (var backend = open()) {
+                assertEquals(expected, each(backend, () -> {}));
+                if (round % 3 == 2) assertEquals(expected, each(backend, () -> reclaim(backend)));
+                expected = churn(backend, model, random);
+                assertEquals(expected, each(backend, () -> {}));
+            }
+        }
+    }
+
+    @Test
+    void forEach_refusesADamagedTable() throws IOException {
+        try (var backend = open()) {
+            churn(backend, new TreeMap<>(), new Random(1));
+        }
+        open().close();
+        for (var table : directory.resolve("db").toFile().listFiles((parent, name) -> name.endsWith(".sst"))) {
+            var content = Files.readAllBytes(table.toPath());
+            content[content.length / 2] ^= 1;
+            Files.write(table.toPath(), content);
+        }
+        try (var backend = open()) {
+            var refused = assertThrows(UncheckedIOException.class, () -> each(backend, () -> {}));
+            assertTrue(refused.getMessage().contains("checksum"), refused::toString);
         }
     }
 

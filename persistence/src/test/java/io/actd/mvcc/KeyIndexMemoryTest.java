@@ -13,7 +13,7 @@ final class KeyIndexMemoryTest {
     @Test
     void keyPutOnce_costsLittle() {
         long before = usedAfterCollection();
-        var index = new KeyIndex();
+        var index = new KeyIndex(KeyNode.Leaf.EMPTY);
         for (int i = 0; i < KEYS; i++) {
             var key = ByteBuffer.allocate(8).putLong(Long.reverse(i)).array();
             index.put(key, i + 2, 0, 0);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +25,7 @@ class KeyIndexTest {
     private static final int REVISIONS = 6_000;
     private static final int KEPT = 500;
 
-    private final KeyIndex index = new KeyIndex();
+    private final KeyIndex index = new KeyIndex(KeyNode.Leaf.EMPTY);
     /** Create revisions of all pairs at each of the last revisions. */
     private final TreeMap<Long, TreeMap<String, Long>> model = new TreeMap<>();
 
@@ -119,6 +120,42 @@ class KeyIndexTest {
             assertEquals(numbers, newest(index.get(key)));
         });
         assertFalse(all.next());
+    }
+
+    /** With few names a batch has many changes for each leaf; with many names it has few. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 500, 200_000})
+    void loadedIndex_equalsTheWrittenOne_andTakesMoreKeys(int names) {
+        var random = new Random(names);
+        var loader = new StoreLoader();
+        long end = 100_000;
+        for (long revision = 2; revision < end; revision++) {
+            var key = bytes(random.nextInt(5) == 0 ? "q" + revision : "k" + random.nextInt(names));
+            var known = index.get(key);
+            if (known != null && known.isLive() && random.nextBoolean()) {
+                index.delete(key, revision, 0);
+                loader.add(RowKeys.tombstone(revision, 0), Pairs.tombstone(key));
+            } else {
+                var pair =
+                        KeyValue.newBuilder().setKey(ByteString.copyFrom(key)).setModRevision(revision);
+                var history = index.put(key, revision, 0, pair.build().getSerializedSize());
+                pair.setCreateRevision(history.createRevision()).setVersion(history.version());
+                loader.add(RowKeys.put(revision, 0), pair.build().toByteArray());
+            }
+        }
+        var loaded = loader.index();
+        for (int i = 0; i < 2000; i++) {
+            for (var either : List.of(index, loaded)) either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10);
+        }
+        for (var all = index.all().ascending(); all.next(); ) {
+            assertEquals(newest(all.history()), newest(loaded.get(all.key())));
+            assertEquals(all.history().size(), loaded.get(all.key()).size());
+        }
+        for (long revision = 0; revision <= end; revision += end / 4) {
+            assertEquals(
+                    live(index.all().ascending(), revision), live(loaded.all().ascending(), revision));
+            assertEquals(index.all().count(revision), loaded.all().count(revision));
+        }
     }
 
     private static List<Number> newest(KeyHistory history) {

@@ -211,14 +211,14 @@ final class MvccStoreTest {
     }
 
     @Test
-    void loading_tellsLivePairsWithTheirLeases() {
+    void loading_tellsLivePairsThatHaveLeases() {
         // spec FM-66
         member.apply(new Command(List.of(new Op(single("a"), key("1"), 7), new Op(single("b"), key("1"), 8)), 0));
         member.apply(new Command(List.of(new Op(single("b"), key("2"), 0), new Op(single("c"), key("1"), 9)), 0));
         delete("c");
         member.flush();
         member.crash();
-        assertEquals(Map.of(key("a"), 7L, key("b"), 0L), member.livePairs);
+        assertEquals(Map.of(key("a"), 7L), member.livePairs);
         assertEquals(2, member.store.keyCount());
         assertEquals(2, member.store.range(single("b"), 0, 0).kvs().getFirst().getVersion());
     }

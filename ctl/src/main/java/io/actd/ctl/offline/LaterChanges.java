@@ -72,10 +72,7 @@ record LaterChanges(Target target) implements Restoration.Later {
 
     private static void compact(Backend engine, long revision, Set<Long> usedLeases) {
         var buffer = new BufferedBackend(engine, NewDataDir.ENVIRONMENT.failpoints());
-        MvccStore.LivePairs pairs = (key, lease) -> {
-            if (lease != 0) usedLeases.add(lease);
-        };
-        var store = MvccStore.load(buffer, NewDataDir.ENVIRONMENT, pairs, CACHE_BYTES);
+        var store = MvccStore.load(buffer, NewDataDir.ENVIRONMENT, (key, lease) -> usedLeases.add(lease), CACHE_BYTES);
         if (revision > store.compactedRevision()) store.compact(revision);
         flush(buffer);
         for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
