@@ -35,6 +35,8 @@ import org.slf4j.Logger;
  * <p>Owned by one {@link RaftNode}, which keeps it across its roles.
  */
 final class Effects {
+    private static final long MARK_BYTES = 4 << 20;
+
     private final ActorRef<RaftNode.Command> self;
     private final NodeParts parts;
     private final ActorRef<Applier.Command> applier;
@@ -388,7 +390,7 @@ final class Effects {
         feed(new Event.Compact(mark, parts.catchupEntries(), logInMemory.limitBytes()));
         // Also after so many bytes: a start reads all entries behind the last mark and keeps them in memory.
         boolean due =
-                mark.index() - lastMark >= parts.snapshotCount() || log.bytesSinceMark() >= logInMemory.limitBytes();
+                mark.index() - lastMark >= parts.snapshotCount() || log.bytesSinceMark() >= Math.min(MARK_BYTES, logInMemory.limitBytes());
         if (due && mark.index() > lastMark) {
             lastMark = mark.index();
             log.add(mark, Math.min(mark.index() - parts.catchupEntries(), raft().neededFromIndex()));
