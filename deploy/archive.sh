@@ -16,6 +16,7 @@ for jar in ctl/target/tools/lib/*.jar; do
     if cmp -s "$jar" "$same"; then ln "$same" "$top/lib/tools/lib/"; else cp "$jar" "$top/lib/tools/lib/"; fi
 done
 cp node/src/main/scripts/find-jdk.sh ctl/src/main/scripts/tool.sh "$top/lib/scripts/"
+cp node/src/main/scripts/PlainLambdas.java "$top/lib/scripts/"
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp ctl/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 cp deploy/systemd/* "$top/lib/systemd/"

@@ -5,7 +5,7 @@
 dist=$1
 scripts=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd -P)
 launcher=${2-$scripts/../../../../bin/actd}
-rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/made-from" "$dist/version"
+rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/lambdas.jar" "$dist/made-from" "$dist/version"
 
 skip() {
     echo "actd: starting without an AOT cache: $1" >&2
@@ -23,11 +23,16 @@ fi
 
 work=$(mktemp -d) || skip "no temporary directory"
 trap 'rm -rf "$work"' EXIT
-classpath=$(for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
+classpath=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
+if [ "$jdk_feature" -ge 25 ] && [ -x "$jdk/bin/javac" ]; then
+    "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$scripts/PlainLambdas.java" "$work/lambdas.jar" "${classpath#:}" &&
+        mv "$work/lambdas.jar" "$dist/lambdas.jar"
+fi
+made_from "$dist" >"$dist/made-from"
 quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
 [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"
 # shellcheck disable=SC2086
 "$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${classpath#:}" io.actd.node.rehearsal.Rehearsal "$launcher" "$work" "$option$work/cache" ||
     echo "actd: the rehearsal was cut short, the first requests will be slower" >&2
 [ -s "$work/cache" ] || skip "the JVM wrote no cache"
-mv "$work/cache" "$cache" && made_from "$dist" >"$dist/made-from"
+mv "$work/cache" "$cache"
