@@ -389,8 +389,8 @@ final class Effects {
     private void onStoreDurable(SnapshotMark mark) {
         feed(new Event.Compact(mark, parts.catchupEntries(), logInMemory.limitBytes()));
         // Also after so many bytes: a start reads all entries behind the last mark and keeps them in memory.
-        boolean due =
-                mark.index() - lastMark >= parts.snapshotCount() || log.bytesSinceMark() >= Math.min(MARK_BYTES, logInMemory.limitBytes());
+        boolean due = mark.index() - lastMark >= parts.snapshotCount()
+                || log.bytesSinceMark() >= Math.min(MARK_BYTES, logInMemory.limitBytes());
         if (due && mark.index() > lastMark) {
             lastMark = mark.index();
             log.add(mark, Math.min(mark.index() - parts.catchupEntries(), raft().neededFromIndex()));

@@ -1,121 +1,161 @@
 package io.actd.mvcc;
 
+import static io.actd.mvcc.KeyHistory.number;
+import static io.actd.mvcc.KeyHistory.putNumber;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link KeyIndex} that has no readers yet. It changes only leaves, in sorted batches, and puts the branches on top at the
- * end.
+ * Builds a {@link KeyIndex} by a merge sort. Changes are sorted in small batches and kept as packed runs. At the end the runs are
+ * merged, so each leaf is made only once, whatever the order of the keys.
  */
 final class IndexBuilder {
     private static final int BATCH_BYTES = 512 << 10;
-    private static final int CHANGE_BYTES = 100;
-    /** A leaf that gets so many changes of a batch is packed anew with all of them at once. */
-    private static final int WORTH_MERGING = 16;
+    private static final int CHANGE_BYTES = 80;
+    private static final int CHUNK_BYTES = 16 << 10;
 
-    /** A change of one key. */
-    interface Change {
-        byte[] key();
+    /**
+     * A stored revision of a key.
+     *
+     * @param rowBytes 0 for a deletion
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Change(byte[] key, long main, int sub, int rowBytes, long createRevision, long version) {
+        private KeyHistory after(@Nullable KeyHistory known) {
+            if (rowBytes == 0) return known == null ? KeyHistory.deletedBefore(main, sub) : known.deleted(main, sub);
+            return known == null
+                    ? KeyHistory.loaded(main, sub, rowBytes, createRevision, version)
+                    : known.putLoaded(main, sub, rowBytes, createRevision, version);
+        }
 
-        /** @param known null if the key is new */
-        KeyHistory apply(@Nullable KeyHistory known);
-    }
-
-    private static final class Leaf {
-        LeafEntries entries = LeafEntries.EMPTY;
-        /** The lower bound of the next leaf; null for the last leaf. */
-        byte @Nullable [] end;
-
-        boolean reaches(byte[] key) {
-            return end == null || Arrays.compareUnsigned(key, end) < 0;
+        private int order(Change other) {
+            int byKey = Arrays.compareUnsigned(key, other.key);
+            return byKey != 0
+                    ? byKey
+                    : main != other.main ? Long.compare(main, other.main) : Integer.compare(sub, other.sub);
         }
     }
 
-    /** By the lower bounds of their keys. */
-    private final TreeMap<byte[], Leaf> leaves = new TreeMap<>(Arrays::compareUnsigned);
-
     private final List<Change> batch = new ArrayList<>();
+    private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.order(other.current));
     private int batchBytes;
+    private long runBytes;
+    private long mostRunBytes;
 
-    IndexBuilder() {
-        leaves.put(new byte[0], new Leaf());
+    private final List<LeafEntries> leaves = new ArrayList<>();
+    private final byte[][] keys = new byte[KeyNode.MOST][];
+    private final KeyHistory[] histories = new KeyHistory[KeyNode.MOST];
+    private int leafSize;
+
+    /** @param mostRunBytes each run repeats the keys, so runs are merged into one at this size, and again whenever they have doubled */
+    IndexBuilder(long mostRunBytes) {
+        this.mostRunBytes = mostRunBytes;
     }
 
-    /** The changes of each key must come in their order. */
     void add(Change change) {
         batch.add(change);
-        batchBytes += CHANGE_BYTES + change.key().length;
-        if (batchBytes >= BATCH_BYTES) applyBatch();
+        batchBytes += CHANGE_BYTES + change.key.length;
+        if (batchBytes < BATCH_BYTES) return;
+        endBatch();
+        if (runBytes < mostRunBytes) return;
+        addRun(this::merge);
+        mostRunBytes = Math.max(mostRunBytes, 2 * runBytes);
     }
 
     KeyIndex build() {
-        applyBatch();
-        return new KeyIndex(
-                KeyNode.over(leaves.values().stream().map(leaf -> leaf.entries).toList()));
+        endBatch();
+        merge(this::addToLeaf);
+        if (leafSize == 0) return new KeyIndex(KeyNode.Leaf.EMPTY);
+        endLeaf();
+        return new KeyIndex(KeyNode.over(leaves));
     }
 
-    private void applyBatch() {
-        batch.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key())); // stable
-        for (int from = 0; from < batch.size(); ) {
-            var leaf = leaves.floorEntry(batch.get(from).key()).getValue();
-            int to = from + 1;
-            while (to < batch.size() && leaf.reaches(batch.get(to).key())) to++;
-            if (to - from < WORTH_MERGING) {
-                while (from < to && applyInPlace(leaf, batch.get(from))) from++;
-            }
-            if (from < to) merge(leaf, batch.subList(from, to));
-            from = to;
-        }
+    private void endBatch() {
+        batch.sort(Change::order);
+        addRun(batch::forEach);
         batch.clear();
         batchBytes = 0;
     }
 
-    /** False if the leaf has no room for the key. */
-    private static boolean applyInPlace(Leaf leaf, Change change) {
-        var entries = leaf.entries;
-        int at = entries.search(change.key());
-        if (at >= 0) entries.setHistory(at, change.apply(entries.history(at)));
-        else if (entries.size() < KeyNode.MOST) leaf.entries = entries.inserted(~at, change.key(), change.apply(null));
-        else return false;
-        return true;
+    private void addRun(Consumer<Consumer<Change>> sorted) {
+        var run = new Run();
+        sorted.accept(run::write);
+        for (var chunk : run.chunks) runBytes += chunk.flip().capacity();
+        if (run.next()) runs.add(run);
     }
 
-    private void merge(Leaf leaf, List<Change> changes) {
-        var old = leaf.entries;
-        var keys = new byte[old.size() + changes.size()][];
-        var histories = new KeyHistory[keys.length];
-        int size = 0;
-        int taken = 0;
-        for (var change : changes) {
-            for (; taken < old.size() && Arrays.compareUnsigned(old.key(taken), change.key()) <= 0; taken++) {
-                keys[size] = old.key(taken);
-                histories[size++] = old.history(taken);
-            }
-            if (size == 0 || !Arrays.equals(keys[size - 1], change.key())) keys[size++] = change.key();
-            histories[size - 1] = change.apply(histories[size - 1]);
-        }
-        for (; taken < old.size(); taken++) {
-            keys[size] = old.key(taken);
-            histories[size++] = old.history(taken);
-        }
-        spread(leaf, LeafEntries.loose(keys, histories), size);
+    private void merge(Consumer<Change> sorted) {
+        while (!runs.isEmpty()) takeFrom(runs.remove(), sorted);
+        runBytes = 0;
     }
 
-    /** Spreads the entries evenly over this leaf and as few new ones as possible. */
-    private void spread(Leaf leaf, LeafEntries entries, int size) {
-        int to = size;
-        for (int parts = Math.ceilDiv(size, KeyNode.MOST); parts > 1; parts--) {
-            int from = to - to / parts;
-            var next = new Leaf();
-            next.entries = entries.pack(from, to);
-            next.end = leaf.end;
-            leaf.end = entries.key(from);
-            leaves.put(leaf.end, next);
-            to = from;
+    private void takeFrom(Run run, Consumer<Change> sorted) {
+        var rival = runs.peek();
+        do {
+            sorted.accept(run.current);
+            if (!run.next()) return;
+        } while (rival == null || run.current.order(rival.current) < 0);
+        runs.add(run);
+    }
+
+    private void addToLeaf(Change change) {
+        if (leafSize > 0 && Arrays.equals(keys[leafSize - 1], change.key)) {
+            histories[leafSize - 1] = change.after(histories[leafSize - 1]);
+            return;
         }
-        leaf.entries = entries.pack(0, to);
+        if (leafSize == KeyNode.MOST) endLeaf();
+        keys[leafSize] = change.key;
+        histories[leafSize++] = change.after(null);
+    }
+
+    private void endLeaf() {
+        leaves.add(LeafEntries.of(keys, histories, leafSize));
+        leafSize = 0;
+    }
+
+    /** Sorted changes, each without the prefix that its key shares with the key before. Reading frees its memory. */
+    private static final class Run {
+        private static final int MOST_NUMBER_BYTES = 70;
+
+        final Deque<ByteBuffer> chunks = new ArrayDeque<>();
+        /** Written or read last. */
+        Change current = new Change(new byte[0], 0, 0, 0, 0, 0);
+
+        void write(Change change) {
+            int different = Arrays.mismatch(current.key, change.key);
+            int shared = different < 0 ? change.key.length : different;
+            int own = change.key.length - shared;
+            if (chunks.isEmpty() || chunks.getLast().remaining() < MOST_NUMBER_BYTES + own)
+                chunks.add(ByteBuffer.allocate(CHUNK_BYTES + own));
+            var out = chunks.getLast();
+            putNumber(out, shared);
+            putNumber(out, own);
+            out.put(change.key, shared, own);
+            putNumber(out, change.main);
+            putNumber(out, change.sub);
+            putNumber(out, change.rowBytes);
+            putNumber(out, change.createRevision);
+            putNumber(out, change.version);
+            current = change;
+        }
+
+        boolean next() {
+            var in = chunks.peek();
+            if (in == null) return false;
+            int shared = (int) number(in);
+            var key = Arrays.copyOf(current.key, shared + (int) number(in));
+            in.get(key, shared, key.length - shared);
+            current = new Change(key, number(in), (int) number(in), (int) number(in), number(in), number(in));
+            if (!in.hasRemaining()) chunks.remove();
+            return true;
+        }
     }
 }

@@ -251,13 +251,13 @@ abstract sealed class KeyHistory {
         return new Single(main, (int) number(in), (int) number(in), main - number(in), number(in));
     }
 
-    private static void putNumber(ByteBuffer out, long number) {
+    static void putNumber(ByteBuffer out, long number) {
         long rest = number;
         for (; rest >>> 7 != 0; rest >>>= 7) out.put((byte) (rest | 0x80));
         out.put((byte) rest);
     }
 
-    private static long number(ByteBuffer in) {
+    static long number(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = in.get();

@@ -224,7 +224,7 @@ abstract sealed class KeyNode {
         return node instanceof Branch branch && branch.children.length == 1 ? root(branch.children[0]) : node;
     }
 
-    /** The root over these leaves, which are in order. Only a single leaf may be empty. */
+    /** The root over these leaves, which are in order and not empty. */
     static KeyNode over(List<LeafEntries> leaves) {
         var nodes = leaves.stream().map(Leaf::counted).toArray(KeyNode[]::new);
         while (nodes.length > 1) {

@@ -40,9 +40,9 @@ final class LeafEntries {
         this.histories = histories;
     }
 
-    /** Any number of entries, none of them packed. */
-    static LeafEntries loose(byte[][] keys, KeyHistory[] histories) {
-        return new LeafEntries(EMPTY.packed, 0, new char[keys.length], keys, histories);
+    /** The first entries of these arrays, at least one. The arrays are not kept. */
+    static LeafEntries of(byte[][] keys, KeyHistory[] histories, int size) {
+        return new LeafEntries(EMPTY.packed, 0, new char[size], keys, histories).pack(0, size);
     }
 
     int size() {

@@ -7,22 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the index from the rows, which arrive in order of revision (spec FM-66). */
 final class StoreLoader {
-    private record Row(Pairs.Head head, long main, int sub, int bytes, boolean deleted) implements IndexBuilder.Change {
-        @Override
-        public byte[] key() {
-            return head.key();
-        }
+    private static final long RUN_BYTES = 32 << 20;
 
-        @Override
-        public KeyHistory apply(@Nullable KeyHistory known) {
-            if (deleted) return known == null ? KeyHistory.deletedBefore(main, sub) : known.deleted(main, sub);
-            return known == null
-                    ? KeyHistory.loaded(main, sub, bytes, head.createRevision(), head.version())
-                    : known.putLoaded(main, sub, bytes, head.createRevision(), head.version());
-        }
-    }
-
-    private final IndexBuilder index = new IndexBuilder();
+    private final IndexBuilder index = new IndexBuilder(RUN_BYTES);
     // Leases of live pairs that have one.
     private final TreeMap<byte[], Long> leases = new TreeMap<>(Arrays::compareUnsigned);
     private long lastMain;
@@ -36,7 +23,9 @@ final class StoreLoader {
         var head = Pairs.head(row);
         // --bump-revision leaves a row without value, which is a revision but has no key.
         if (head.key().length == 0) return;
-        index.add(new Row(head, lastMain, RowKeys.sub(rowKey), row.length, RowKeys.isTombstone(rowKey)));
+        int bytes = RowKeys.isTombstone(rowKey) ? 0 : row.length;
+        index.add(new IndexBuilder.Change(
+                head.key(), lastMain, RowKeys.sub(rowKey), bytes, head.createRevision(), head.version()));
         if (head.lease() != 0) {
             leases.put(head.key(), head.lease());
         } else if (!leases.isEmpty()) {

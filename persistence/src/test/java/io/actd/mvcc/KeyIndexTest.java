@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -122,28 +121,25 @@ class KeyIndexTest {
         assertFalse(all.next());
     }
 
-    /** With few names a batch has many changes for each leaf; with many names it has few. */
     @ParameterizedTest
     @ValueSource(ints = {1, 500, 200_000})
     void loadedIndex_equalsTheWrittenOne_andTakesMoreKeys(int names) {
         var random = new Random(names);
-        var loader = new StoreLoader();
+        var builder = new IndexBuilder(200_000);
         long end = 100_000;
         for (long revision = 2; revision < end; revision++) {
-            var key = bytes(random.nextInt(5) == 0 ? "q" + revision : "k" + random.nextInt(names));
+            var key = bytes(
+                    random.nextInt(5) == 0
+                            ? "q".repeat(revision % 999 == 0 ? 20_000 : 1) + revision
+                            : "k" + random.nextInt(names));
             var known = index.get(key);
-            if (known != null && known.isLive() && random.nextBoolean()) {
-                index.delete(key, revision, 0);
-                loader.add(RowKeys.tombstone(revision, 0), Pairs.tombstone(key));
-            } else {
-                var pair =
-                        KeyValue.newBuilder().setKey(ByteString.copyFrom(key)).setModRevision(revision);
-                var history = index.put(key, revision, 0, pair.build().getSerializedSize());
-                pair.setCreateRevision(history.createRevision()).setVersion(history.version());
-                loader.add(RowKeys.put(revision, 0), pair.build().toByteArray());
-            }
+            if (known != null && known.isLive() && random.nextBoolean()) index.delete(key, revision, 3);
+            else index.put(key, revision, 3, random.nextInt(1000));
+            var now = index.get(key);
+            builder.add(new IndexBuilder.Change(
+                    key, revision, 3, now.rowBytes(now.size() - 1), now.createRevision(), now.version()));
         }
-        var loaded = loader.index();
+        var loaded = builder.build();
         for (int i = 0; i < 2000; i++) {
             for (var either : List.of(index, loaded)) either.put(bytes((i % 2 == 0 ? "a" : "k") + i * 97), end, i, 10);
         }
