@@ -87,7 +87,7 @@ public final class ApiServer {
             var access = new Access(member, config.login());
             var table = methods(system, member, access, config, metrics);
             var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
-            this.chain = new CallChain(member, metrics, system, config.electionTimeout(), audit);
+            this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
             this.patience = system.settings().config().getDuration("actd.api.request-patience");
             this.calls = new GrpcCalls(
                     table,

@@ -2,6 +2,7 @@ package io.actd.api.auth;
 
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
+import io.actd.api.call.Permission;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
 import io.actd.door.Reply;
@@ -69,6 +70,15 @@ public final class Access {
         return who == null
                 ? Refusal.INVALID_AUTH_TOKEN
                 : check.apply(member.state().checks(who));
+    }
+
+    /** Why the caller lacks the permission; null if it has it. */
+    public @Nullable Refusal admit(Caller caller, Permission permission) {
+        return switch (permission) {
+            case ROOT -> refusal(caller, AuthChecks::root);
+            case USER -> refusal(caller, AuthChecks::user);
+            case ANYBODY, CHECKED_LATER -> null;
+        };
     }
 
     /** True if the caller may not make the request; the call has then been answered with the refusal. */

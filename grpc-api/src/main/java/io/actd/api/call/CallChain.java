@@ -6,6 +6,7 @@ import io.actd.door.Reads;
 import io.actd.protocol.Refusal;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.KillSwitches;
@@ -19,6 +20,7 @@ public final class CallChain {
     private static final long HELD_CALL_BYTES = 1 << 10;
 
     private final Reads member;
+    private final BiFunction<Caller, Permission, @Nullable Refusal> rights;
     private final ApiMetrics metrics;
     private final SharedKillSwitch ending = KillSwitches.shared("api-streams");
     private final LongCalls longCalls;
@@ -27,13 +29,20 @@ public final class CallChain {
     private final AtomicLong heldBytes = new AtomicLong();
 
     /**
+     * @param rights identifies the caller; null if it has the permission
      * @param electionTimeout period of the checks of spec W-29
      * @param audit null if calls are not written down
      */
     public CallChain(
-            Reads member, ApiMetrics metrics, ActorSystem<?> system, Duration electionTimeout, @Nullable Audit audit) {
+            Reads member,
+            BiFunction<Caller, Permission, @Nullable Refusal> rights,
+            ApiMetrics metrics,
+            ActorSystem<?> system,
+            Duration electionTimeout,
+            @Nullable Audit audit) {
         this.audit = audit;
         this.member = member;
+        this.rights = rights;
         this.metrics = metrics;
         this.longCalls = new LongCalls(member, system, electionTimeout);
         this.electionTimeout = electionTimeout;
@@ -113,12 +122,12 @@ public final class CallChain {
         longCalls.stop();
     }
 
-    /** Steps 2 to 4 of spec O-1. */
+    /** Steps 2 to 4 of spec O-1, then identity and permission. */
     private @Nullable Refusal refusal(Method method, Caller caller) {
         if (!method.byLearners() && member.isLearner()) return Refusal.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
         if (member.state().isCorrupt() && !method.tellsHowTheMemberIs()) return Refusal.STORE_CORRUPT;
         if (!caller.apiVersionIsUtf8()) return Refusal.INVALID_CLIENT_API_VERSION;
         if (caller.requireLeader() && !member.status().hasLeader()) return Refusal.NO_LEADER; // spec MD-2
-        return null;
+        return rights.apply(caller, method.permission());
     }
 }

@@ -11,6 +11,8 @@ import org.apache.pekko.stream.javadsl.Source;
 public sealed interface Method {
     MethodDescriptor descriptor();
 
+    Permission permission();
+
     /** Learners serve it too, or the method decides (spec M-14). */
     boolean byLearners();
 
@@ -24,6 +26,7 @@ public sealed interface Method {
     /** One request, one answer. */
     record Unary<Q extends Message>(
             MethodDescriptor descriptor,
+            Permission permission,
             boolean byLearners,
             ApiMetrics.Rpc counters,
             Parser<Q> requests,
@@ -33,6 +36,7 @@ public sealed interface Method {
     /** Any number of answers, and of requests if the descriptor says so. */
     record Streaming<Q extends Message, R extends Message>(
             MethodDescriptor descriptor,
+            Permission permission,
             boolean byLearners,
             ApiMetrics.Rpc counters,
             Parser<Q> requests,

@@ -33,45 +33,61 @@ public final class MethodTable {
     }
 
     /** A method no learner serves. */
-    public <Q extends Message> void unary(String service, String method, Parser<Q> requests, Method.UnaryBody<Q> body) {
-        unary(service, method, requests, false, body);
+    public <Q extends Message> void unary(
+            String service, String method, Parser<Q> requests, Permission permission, Method.UnaryBody<Q> body) {
+        unary(service, method, requests, permission, false, body);
     }
 
     /** @param byLearners learners serve it too, or the method decides (spec M-14) */
     public <Q extends Message> void unary(
-            String service, String method, Parser<Q> requests, boolean byLearners, Method.UnaryBody<Q> body) {
+            String service,
+            String method,
+            Parser<Q> requests,
+            Permission permission,
+            boolean byLearners,
+            Method.UnaryBody<Q> body) {
         var known = known(service, method, requests);
-        put(new Method.Unary<>(known, byLearners, counters(known), requests, body));
+        put(new Method.Unary<>(known, permission, byLearners, counters(known), requests, body));
     }
 
     /** A method with many answers to one request. No learner serves it. */
     public <Q extends Message, R extends Message> void answers(
-            String service, String method, Parser<Q> requests, Method.LongBody<Q, R> body) {
-        answers(service, method, requests, false, body);
+            String service, String method, Parser<Q> requests, Permission permission, Method.LongBody<Q, R> body) {
+        answers(service, method, requests, permission, false, body);
     }
 
     /** @param byLearners learners serve it too (spec M-14) */
     public <Q extends Message, R extends Message> void answers(
-            String service, String method, Parser<Q> requests, boolean byLearners, Method.LongBody<Q, R> body) {
+            String service,
+            String method,
+            Parser<Q> requests,
+            Permission permission,
+            boolean byLearners,
+            Method.LongBody<Q, R> body) {
         // Lazy, because a failed source would fail at once, before its turn.
         var missing = Source.lazySource(
                 () -> Source.<Q>failed(new RpcFailure(GrpcStatus.internal("grpc: received no request message"))));
-        stream(service, method, requests, byLearners, (in, caller) -> in.orElse(missing)
+        stream(service, method, requests, permission, byLearners, (in, caller) -> in.orElse(missing)
                 .take(1)
                 .flatMapConcat(request -> body.serve(request, caller)));
     }
 
     /** A method that answers a stream of requests with a stream. No learner serves it. */
     public <Q extends Message, R extends Message> void stream(
-            String service, String method, Parser<Q> requests, Method.StreamBody<Q, R> body) {
-        stream(service, method, requests, false, body);
+            String service, String method, Parser<Q> requests, Permission permission, Method.StreamBody<Q, R> body) {
+        stream(service, method, requests, permission, false, body);
     }
 
     /** @param byLearners learners serve it too (spec M-14) */
     public <Q extends Message, R extends Message> void stream(
-            String service, String method, Parser<Q> requests, boolean byLearners, Method.StreamBody<Q, R> body) {
+            String service,
+            String method,
+            Parser<Q> requests,
+            Permission permission,
+            boolean byLearners,
+            Method.StreamBody<Q, R> body) {
         var known = known(service, method, requests);
-        put(new Method.Streaming<>(known, byLearners, counters(known), requests, body));
+        put(new Method.Streaming<>(known, permission, byLearners, counters(known), requests, body));
     }
 
     /** The methods of a service by name, null if there is no such service. */

@@ -1,5 +1,7 @@
 package io.actd.api.concurrency;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import com.google.protobuf.ByteString;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
@@ -40,11 +42,11 @@ public final class ElectionService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "Campaign", CampaignRequest.parser(), this::campaign);
-        table.unary(SERVICE, "Proclaim", ProclaimRequest.parser(), this::proclaim);
-        table.unary(SERVICE, "Leader", LeaderRequest.parser(), this::leader);
-        table.answers(SERVICE, "Observe", LeaderRequest.parser(), this::observe);
-        table.unary(SERVICE, "Resign", ResignRequest.parser(), this::resign);
+        table.unary(SERVICE, "Campaign", CampaignRequest.parser(), CHECKED_LATER, this::campaign);
+        table.unary(SERVICE, "Proclaim", ProclaimRequest.parser(), CHECKED_LATER, this::proclaim);
+        table.unary(SERVICE, "Leader", LeaderRequest.parser(), CHECKED_LATER, this::leader);
+        table.answers(SERVICE, "Observe", LeaderRequest.parser(), CHECKED_LATER, this::observe);
+        table.unary(SERVICE, "Resign", ResignRequest.parser(), CHECKED_LATER, this::resign);
     }
 
     private void campaign(CampaignRequest request, Call call) {

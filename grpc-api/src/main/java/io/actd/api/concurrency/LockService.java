@@ -1,5 +1,7 @@
 package io.actd.api.concurrency;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
 import io.actd.protocol.lock.LockRequest;
@@ -18,8 +20,8 @@ public final class LockService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "Lock", LockRequest.parser(), this::lock);
-        table.unary(SERVICE, "Unlock", UnlockRequest.parser(), this::unlock);
+        table.unary(SERVICE, "Lock", LockRequest.parser(), CHECKED_LATER, this::lock);
+        table.unary(SERVICE, "Unlock", UnlockRequest.parser(), CHECKED_LATER, this::unlock);
     }
 
     private void lock(LockRequest request, Call call) {

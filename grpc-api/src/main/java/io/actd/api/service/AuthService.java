@@ -1,5 +1,8 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.ANYBODY;
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -116,9 +119,19 @@ public final class AuthService {
                 "RoleRevokePermission",
                 AuthRoleRevokePermissionRequest.parser(),
                 InternalRaftRequest.Builder::setAuthRoleRevokePermission);
-        table.unary(SERVICE, "UserAdd", AuthUserAddRequest.parser(), this::addUser);
-        table.unary(SERVICE, "UserChangePassword", AuthUserChangePasswordRequest.parser(), this::changePassword);
-        table.unary(SERVICE, "Authenticate", AuthenticateRequest.parser(), (request, call) -> login(request, call, 1));
+        table.unary(SERVICE, "UserAdd", AuthUserAddRequest.parser(), CHECKED_LATER, this::addUser);
+        table.unary(
+                SERVICE,
+                "UserChangePassword",
+                AuthUserChangePasswordRequest.parser(),
+                CHECKED_LATER,
+                this::changePassword);
+        table.unary(
+                SERVICE,
+                "Authenticate",
+                AuthenticateRequest.parser(),
+                ANYBODY,
+                (request, call) -> login(request, call, 1));
         methods.read("AuthStatus", AuthStatusRequest.parser(), (request, checks) -> null, this::status);
         methods.read(
                 "UserGet",
@@ -149,6 +162,7 @@ public final class AuthService {
                     SERVICE,
                     method,
                     requests,
+                    CHECKED_LATER,
                     (request, call) -> propose(call, builder -> command.accept(builder, request)));
         }
 
@@ -162,6 +176,7 @@ public final class AuthService {
                     SERVICE,
                     method,
                     requests,
+                    CHECKED_LATER,
                     (request, call) -> logged(new StateRead(
                             call,
                             () -> access.read(

@@ -1,5 +1,8 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+import static io.actd.api.call.Permission.ROOT;
+
 import com.google.protobuf.Message;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
@@ -48,11 +51,11 @@ public final class ClusterService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "MemberAdd", MemberAddRequest.parser(), this::add);
-        table.unary(SERVICE, "MemberRemove", MemberRemoveRequest.parser(), this::remove);
-        table.unary(SERVICE, "MemberUpdate", MemberUpdateRequest.parser(), this::update);
-        table.unary(SERVICE, "MemberPromote", MemberPromoteRequest.parser(), this::promote);
-        table.unary(SERVICE, "MemberList", MemberListRequest.parser(), this::list);
+        table.unary(SERVICE, "MemberAdd", MemberAddRequest.parser(), CHECKED_LATER, this::add);
+        table.unary(SERVICE, "MemberRemove", MemberRemoveRequest.parser(), ROOT, this::remove);
+        table.unary(SERVICE, "MemberUpdate", MemberUpdateRequest.parser(), ROOT, this::update);
+        table.unary(SERVICE, "MemberPromote", MemberPromoteRequest.parser(), ROOT, this::promote);
+        table.unary(SERVICE, "MemberList", MemberListRequest.parser(), CHECKED_LATER, this::list);
     }
 
     private void add(MemberAddRequest request, Call call) {
@@ -75,7 +78,6 @@ public final class ClusterService {
     }
 
     private void remove(MemberRemoveRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         membership.changeMembers(
                 new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
                         .setHeader(member.header(0))
@@ -85,7 +87,6 @@ public final class ClusterService {
 
     /** The URLs are taken as they are (spec M-9). */
     private void update(MemberUpdateRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
                 then(call, members -> MemberUpdateResponse.newBuilder()
@@ -95,7 +96,6 @@ public final class ClusterService {
     }
 
     private void promote(MemberPromoteRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         membership.changeMembers(
                 new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))

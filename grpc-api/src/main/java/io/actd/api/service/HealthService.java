@@ -1,5 +1,7 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.ANYBODY;
+
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.MethodTable;
 import io.actd.protocol.health.HealthCheckRequest;
@@ -14,11 +16,12 @@ public final class HealthService {
             .build();
 
     public void into(MethodTable table) {
-        table.unary("grpc.health.v1.Health", "Check", HealthCheckRequest.parser(), (request, call) -> {
+        table.unary("grpc.health.v1.Health", "Check", HealthCheckRequest.parser(), ANYBODY, (request, call) -> {
             if (request.getService().isEmpty()) call.ok(SERVING);
             else call.fail(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
         });
         var all = HealthListResponse.newBuilder().putStatuses("", SERVING).build();
-        table.unary("grpc.health.v1.Health", "List", HealthListRequest.parser(), (request, call) -> call.ok(all));
+        table.unary(
+                "grpc.health.v1.Health", "List", HealthListRequest.parser(), ANYBODY, (request, call) -> call.ok(all));
     }
 }

@@ -1,5 +1,7 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
@@ -42,11 +44,11 @@ public final class KvService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "Range", RangeRequest.parser(), true, this::range);
-        table.unary(SERVICE, "Put", PutRequest.parser(), this::put);
-        table.unary(SERVICE, "DeleteRange", DeleteRangeRequest.parser(), this::deleteRange);
-        table.unary(SERVICE, "Txn", TxnRequest.parser(), this::txn);
-        table.unary(SERVICE, "Compact", CompactionRequest.parser(), this::compact);
+        table.unary(SERVICE, "Range", RangeRequest.parser(), CHECKED_LATER, true, this::range);
+        table.unary(SERVICE, "Put", PutRequest.parser(), CHECKED_LATER, this::put);
+        table.unary(SERVICE, "DeleteRange", DeleteRangeRequest.parser(), CHECKED_LATER, this::deleteRange);
+        table.unary(SERVICE, "Txn", TxnRequest.parser(), CHECKED_LATER, this::txn);
+        table.unary(SERVICE, "Compact", CompactionRequest.parser(), CHECKED_LATER, this::compact);
     }
 
     private void range(RangeRequest request, Call call) {

@@ -1,5 +1,7 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
@@ -25,10 +27,10 @@ public final class LeaseService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "LeaseGrant", LeaseGrantRequest.parser(), this::grant);
-        table.unary(SERVICE, "LeaseRevoke", LeaseRevokeRequest.parser(), this::revoke);
-        table.unary(SERVICE, "LeaseTimeToLive", LeaseTimeToLiveRequest.parser(), this::timeToLive);
-        table.unary(SERVICE, "LeaseLeases", LeaseLeasesRequest.parser(), this::leases);
+        table.unary(SERVICE, "LeaseGrant", LeaseGrantRequest.parser(), CHECKED_LATER, this::grant);
+        table.unary(SERVICE, "LeaseRevoke", LeaseRevokeRequest.parser(), CHECKED_LATER, this::revoke);
+        table.unary(SERVICE, "LeaseTimeToLive", LeaseTimeToLiveRequest.parser(), CHECKED_LATER, this::timeToLive);
+        table.unary(SERVICE, "LeaseLeases", LeaseLeasesRequest.parser(), CHECKED_LATER, this::leases);
     }
 
     private void grant(LeaseGrantRequest request, Call call) {

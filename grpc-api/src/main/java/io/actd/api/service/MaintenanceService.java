@@ -1,5 +1,9 @@
 package io.actd.api.service;
 
+import static io.actd.api.call.Permission.CHECKED_LATER;
+import static io.actd.api.call.Permission.ROOT;
+import static io.actd.api.call.Permission.USER;
+
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.call.MethodTable;
@@ -65,18 +69,17 @@ public final class MaintenanceService {
     }
 
     public void into(MethodTable table) {
-        table.unary(SERVICE, "Status", StatusRequest.parser(), true, this::status);
-        table.unary(SERVICE, "Alarm", AlarmRequest.parser(), this::alarm);
-        table.unary(SERVICE, "Hash", HashRequest.parser(), this::hash);
-        table.unary(SERVICE, "HashKV", HashKVRequest.parser(), this::hashKv);
-        table.unary(SERVICE, "Defragment", DefragmentRequest.parser(), this::defragment);
-        table.unary(SERVICE, "Downgrade", DowngradeRequest.parser(), this::downgrade);
-        table.unary(SERVICE, "MoveLeader", MoveLeaderRequest.parser(), this::moveLeader);
+        table.unary(SERVICE, "Status", StatusRequest.parser(), USER, true, this::status);
+        table.unary(SERVICE, "Alarm", AlarmRequest.parser(), CHECKED_LATER, this::alarm);
+        table.unary(SERVICE, "Hash", HashRequest.parser(), ROOT, this::hash);
+        table.unary(SERVICE, "HashKV", HashKVRequest.parser(), ROOT, this::hashKv);
+        table.unary(SERVICE, "Defragment", DefragmentRequest.parser(), ROOT, this::defragment);
+        table.unary(SERVICE, "Downgrade", DowngradeRequest.parser(), ROOT, this::downgrade);
+        table.unary(SERVICE, "MoveLeader", MoveLeaderRequest.parser(), ROOT, this::moveLeader);
     }
 
     /** Local, without quorum, on learners too (spec MT-9, MT-10). */
     private void status(StatusRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::user)) return;
         var state = member.state();
         var raft = member.status();
         var storageVersion = state.members().storageVersion();
@@ -130,14 +133,12 @@ public final class MaintenanceService {
     }
 
     private void hash(HashRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hash(), (success, nanos) -> metrics.hashed(false, nanos)));
     }
 
     private void hashKv(HashKVRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hashKv(request), (success, nanos) -> metrics.hashed(true, nanos)));
@@ -145,7 +146,6 @@ public final class MaintenanceService {
 
     /** Gives the space of removed rows back while other requests go on (spec MT-11). */
     private void defragment(DefragmentRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         if (!defragmenting.compareAndSet(false, true)) {
             call.refuse(Refusal.TOO_MANY_REQUESTS);
             return;
@@ -172,7 +172,6 @@ public final class MaintenanceService {
 
     /** Spec MT-16. */
     private void downgrade(DowngradeRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         switch (request.getAction()) {
             case VALIDATE ->
                 member.linearizableRead(new FreshRead(member, call, () -> {
@@ -221,7 +220,6 @@ public final class MaintenanceService {
 
     /** Only the leader itself does it (spec MT-12). */
     private void moveLeader(MoveLeaderRequest request, Call call) {
-        if (access.refuses(call, AuthChecks::root)) return;
         if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
         else call.refuse(Refusal.NOT_LEADER);
     }

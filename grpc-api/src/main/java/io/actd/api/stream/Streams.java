@@ -1,5 +1,8 @@
 package io.actd.api.stream;
 
+import static io.actd.api.call.Permission.ANYBODY;
+import static io.actd.api.call.Permission.CHECKED_LATER;
+
 import io.actd.api.auth.Access;
 import io.actd.api.call.Caller;
 import io.actd.api.call.MethodTable;
@@ -46,11 +49,13 @@ public final class Streams {
     }
 
     public void into(MethodTable table) {
-        table.stream("etcdserverpb.Watch", "Watch", WatchRequest.parser(), this::watch);
-        table.stream("etcdserverpb.Lease", "LeaseKeepAlive", LeaseKeepAliveRequest.parser(), this::keepAlive);
-        table.answers("etcdserverpb.KV", "RangeStream", RangeRequest.parser(), this::rangeStream);
-        table.answers("grpc.health.v1.Health", "Watch", HealthCheckRequest.parser(), Streams::watchHealth);
-        table.answers("etcdserverpb.Maintenance", "Snapshot", SnapshotRequest.parser(), true, this::snapshot);
+        table.stream("etcdserverpb.Watch", "Watch", WatchRequest.parser(), CHECKED_LATER, this::watch);
+        table.stream(
+                "etcdserverpb.Lease", "LeaseKeepAlive", LeaseKeepAliveRequest.parser(), CHECKED_LATER, this::keepAlive);
+        table.answers("etcdserverpb.KV", "RangeStream", RangeRequest.parser(), CHECKED_LATER, this::rangeStream);
+        table.answers("grpc.health.v1.Health", "Watch", HealthCheckRequest.parser(), ANYBODY, Streams::watchHealth);
+        table.answers(
+                "etcdserverpb.Maintenance", "Snapshot", SnapshotRequest.parser(), CHECKED_LATER, true, this::snapshot);
     }
 
     private Source<WatchResponse, NotUsed> watch(Source<WatchRequest, NotUsed> in, Caller caller) {
