@@ -4,6 +4,7 @@ import io.actd.backend.BufferedBackend;
 import io.actd.backend.Engine;
 import io.actd.copy.StoreDirectories;
 import io.actd.environment.Environment;
+import io.actd.environment.engine.Backend;
 import io.actd.identity.DiskIdentity;
 import io.actd.identity.History;
 import io.actd.invariant.Invariant;
@@ -44,23 +45,8 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
         if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
         var stores = new StoreDirectories(engine, environment, snapDir);
         var store = stores.openFor(wal.recovered());
-        var state = StateMachine.open(
-                new BufferedBackend(store.engine(), environment.failpoints()),
-                environment,
-                new StateMachine.Options(
-                        config.self().getID(),
-                        config.clusterId(),
-                        config.quotaBytes(),
-                        config.minLeaseTtlSeconds(),
-                        config.reconfiguration().maxLearners(),
-                        ServerVersion.parse(config.serverVersion())),
-                headers);
-        long last = wal.recovered().lastIndex();
-        if (last < state.appliedIndex()) {
-            throw new MemoryLost(
-                    "the log in " + config.walDir() + " ends at entry " + last + ", but the store holds entry "
-                            + state.appliedIndex() + ": synced records of the log are missing");
-        }
+        var state = load(
+                config, environment, store.engine(), headers, wal.recovered().lastIndex());
         long mark = wal.recovered().mark().index();
         Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
         if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
@@ -73,6 +59,30 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
             wal = Wal.open(environment, config.walDir(), options);
         }
         return new MemberFiles(identity, wal, state, stores, store.name());
+    }
+
+    /** Closes a store that it refuses: this process may begin a new one at the same path, which the engine has locked. */
+    private static StateMachine load(
+            MemberConfig config, Environment environment, Backend store, Headers headers, long lastIndex) {
+        var options = new StateMachine.Options(
+                config.self().getID(),
+                config.clusterId(),
+                config.quotaBytes(),
+                config.minLeaseTtlSeconds(),
+                config.reconfiguration().maxLearners(),
+                ServerVersion.parse(config.serverVersion()));
+        try {
+            var state = StateMachine.open(
+                    new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+            if (lastIndex >= state.appliedIndex()) return state;
+            throw new MemoryLost(
+                    "the log in " + config.walDir() + " ends at entry " + lastIndex + ", but the store holds entry "
+                            + state.appliedIndex() + ": synced records of the log are missing");
+        } catch (MemoryLost | UncheckedIOException refused) {
+            try (store) {
+                throw refused;
+            }
+        }
     }
 
     /** Flushes the applied state, then closes store and log; blocking I/O. */

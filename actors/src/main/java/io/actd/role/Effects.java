@@ -62,6 +62,9 @@ final class Effects {
     private RaftStatus status = RaftStatus.STARTING;
     private long lastMark;
 
+    /** Large entries make many marks a second, so not every mark is logged. */
+    private long lastLoggedMark;
+
     Effects(
             ActorRef<RaftNode.Command> self,
             NodeParts parts,
@@ -339,7 +342,8 @@ final class Effects {
     private void onPersisted(long ticket) {
         var done = log.onPersisted(ticket);
         done.thenSend().forEach(this::send);
-        if (done.saved() != null) { // spec OP-89
+        if (done.saved() != null && done.saved().index() - lastLoggedMark >= parts.snapshotCount()) { // spec OP-89
+            lastLoggedMark = done.saved().index();
             logger.atInfo().addKeyValue("snapshot-index", done.saved().index()).log("saved snapshot to disk");
         }
         if (done.restart() != null) {

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk returns wrong data although no file looks damaged (docs/lost-disks.md). */
 @Tag("soak")
@@ -67,6 +69,45 @@ class CorruptStoreIT {
         assertTrue(cluster.members().stream()
                 .anyMatch(member ->
                         member.log().find(line -> line.contains(named)).isPresent()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--corrupt-check-time=1s", "--feature-gates=InitialCorruptCheck=true"})
+    void otherChecks_needNoCompaction(String flag) throws IOException {
+        ServerProcess corrupt = stoppedFollower(flag);
+        change(corrupt.config().dataDir().resolve("member/snap"), "999");
+        try (EtcdClient client = EtcdClient.connect(corrupt.restart().endpoint())) {
+            awaitAnswer(client, "100");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void memberWithADamagedTable_getsItsDataFromTheOthers(boolean hasNewestRevision) throws IOException {
+        Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
+        ServerProcess damaged = stoppedFollower();
+        damaged.restart(); // a start makes a table
+        if (!hasNewestRevision) Members.put(damaged, "later", "1");
+        damaged.terminate();
+        var revisions = damaged.config().dataDir().resolve("member/snap/db/revisions");
+        try (var tables = Files.newDirectoryStream(revisions, "*.sst")) {
+            var table = tables.iterator().next();
+            var content = Files.readAllBytes(table);
+            content[content.length / 4] ^= 1;
+            Files.write(table, content);
+        }
+        assertEquals("100", Members.get(damaged.restart(), KEY));
+        assertTrue(damaged.log().find(line -> line.contains("checksum")).isPresent());
+    }
+
+    private ServerProcess stoppedFollower(String... flags) {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "in etcd the operator has to replace the member");
+        Members cluster = Members.start(servers, 3, flags);
+        ServerProcess follower = cluster.follower();
+        Members.put(follower, KEY, "100");
+        cluster.awaitEqualHashes();
+        follower.terminate();
+        return follower;
     }
 
     /** Asks often, because a small store is replaced within seconds. */

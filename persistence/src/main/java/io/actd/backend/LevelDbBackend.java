@@ -9,6 +9,7 @@ import io.actd.environment.engine.WriteBatch;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -133,9 +134,7 @@ public final class LevelDbBackend implements Backend {
             syncNames(db, disk, directory);
             return new LevelDbBackend(library, db, directory.toFile(), clock, disk, closePatience);
         } catch (IOException | DBException e) {
-            var reason = "cannot open " + library + " in " + directory + ": " + e.getMessage();
-            boolean damaged = String.valueOf(e.getMessage()).contains("Corruption");
-            throw new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
+            throw failed("cannot open " + library + " in " + directory, e);
         }
     }
 
@@ -221,8 +220,10 @@ public final class LevelDbBackend implements Backend {
                     return true;
                 });
                 return;
-            } catch (IOException mergedOrDamaged) {
-                // LevelDB reads the rest, and reports any damage.
+            } catch (NoSuchFileException merged) {
+                // LevelDB reads the rest. It reports a table that is really lost.
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
             }
         }
         Backend.super.forEach(bucket, last[0] == null ? from : Arrays.copyOf(last[0], last[0].length + 1), to, rows);
@@ -363,7 +364,13 @@ public final class LevelDbBackend implements Backend {
     }
 
     private UncheckedIOException failed(RuntimeException e) {
-        return new UncheckedIOException(new IOException(library + " in " + directory + ": " + e.getMessage(), e));
+        return failed(library + " in " + directory, e);
+    }
+
+    private static UncheckedIOException failed(String where, Exception e) {
+        var reason = where + ": " + e.getMessage();
+        boolean damaged = String.valueOf(e.getMessage()).contains("Corruption");
+        return new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
     }
 
     private static byte[] prefixed(Bucket bucket, byte[] key) {

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -122,11 +123,15 @@ public final class SortedFill {
         table = await(written.remove());
         written.add(CompletableFuture.supplyAsync(
                 () -> {
-                    write("%06d.sst".formatted(made.number), full.content());
+                    write(tableName(made.number), full.content());
                     full.clear();
                     return full;
                 },
                 writer));
+    }
+
+    static String tableName(long number) {
+        return String.format(Locale.ROOT, "%06d.sst", number);
     }
 
     private static Bytes await(CompletableFuture<Bytes> table) {
@@ -150,7 +155,7 @@ public final class SortedFill {
     public void finish() {
         endTable();
         written.forEach(SortedFill::await);
-        var manifest = "MANIFEST-%06d".formatted(MANIFEST);
+        var manifest = String.format(Locale.ROOT, "MANIFEST-%06d", MANIFEST);
         write(manifest, LevelDbLogs.of(manifest()));
         write("CURRENT", ByteBuffer.wrap((manifest + "\n").getBytes(StandardCharsets.US_ASCII)));
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.CodedInputStream;
 import io.actd.environment.Disk;
 import io.actd.environment.Disk.DiskFile;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -14,6 +13,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * LevelDB. One thread.
  */
 final class TableScan implements Closeable {
-    private static final Pattern LEVEL = Pattern.compile("(?m)^--- level \\d+ ---$");
-    private static final Pattern TABLE = Pattern.compile("(?m)^ (\\d+):");
+    private static final Pattern LEVEL = Pattern.compile("(?md)^--- level \\d+ ---$");
+    private static final Pattern TABLE = Pattern.compile("(?md)^ (\\d+):(\\d+)\\['"); // number and size
     private static final int FOOTER_BYTES = SortedFill.FOOTER_BYTES;
     /** Behind each block: its kind of compression, and its checksum. */
     private static final int TRAILER_BYTES = 5;
@@ -47,10 +47,7 @@ final class TableScan implements Closeable {
         this.directory = directory;
         var levels = LEVEL.splitAsStream(tables)
                 .skip(1)
-                .map(level -> TABLE.matcher(level)
-                        .results()
-                        .map(table -> Long.parseLong(table.group(1)))
-                        .toList())
+                .map(level -> TABLE.matcher(level).results().toList())
                 .toList();
         for (var table : levels.getFirst()) runs.add(new Run(List.of(table))); // the tables of level 0 may overlap
         for (var level : levels.subList(1, levels.size())) runs.add(new Run(level));
@@ -59,7 +56,8 @@ final class TableScan implements Closeable {
     /**
      * Tells the rows in ascending order.
      *
-     * @throws IOException if a table is damaged, or LevelDB has deleted it meanwhile; all rows before were right
+     * @throws java.nio.file.NoSuchFileException if LevelDB has merged a table meanwhile; all rows before were right
+     * @throws IOException if a table is damaged
      */
     void tell(Rows rows) throws IOException {
         for (var run : runs) run.next();
@@ -89,7 +87,8 @@ final class TableScan implements Closeable {
 
     /** Tables that follow each other without overlapping. */
     private final class Run {
-        private final Iterator<Long> tables;
+        private final Iterator<MatchResult> tables;
+        private Path path = directory;
         private @Nullable DiskFile file;
         private ByteBuffer window = ByteBuffer.allocate(0);
         private long windowStart;
@@ -97,7 +96,7 @@ final class TableScan implements Closeable {
         Block block = index;
         boolean ended;
 
-        Run(List<Long> tables) {
+        Run(List<MatchResult> tables) {
             this.tables = tables.iterator();
         }
 
@@ -112,11 +111,12 @@ final class TableScan implements Closeable {
             closeTable();
             ended = !tables.hasNext();
             if (ended) return;
-            file = disk.openReadOnly(directory.resolve("%06d.sst".formatted(tables.next())));
+            var table = tables.next();
+            path = directory.resolve(SortedFill.tableName(Long.parseLong(table.group(1))));
+            file = disk.openReadOnly(path);
             window.limit(0);
-            int at = read(file.size() - FOOTER_BYTES, FOOTER_BYTES);
-            if (window.getLong(at + FOOTER_BYTES - Long.BYTES) != SortedFill.MAGIC)
-                throw new IOException("not a table");
+            int at = read(Long.parseLong(table.group(2)) - FOOTER_BYTES, FOOTER_BYTES);
+            if (window.getLong(at + FOOTER_BYTES - Long.BYTES) != SortedFill.MAGIC) throw damaged("its end is wrong");
             var footer = CodedInputStream.newInstance(window.array(), at, FOOTER_BYTES);
             footer.readUInt64(); // place and size of the filters
             footer.readUInt64();
@@ -127,33 +127,37 @@ final class TableScan implements Closeable {
         private Block blockAt(CodedInputStream handle) throws IOException {
             long position = handle.readUInt64();
             int size = handle.readUInt32();
-            if (size < Integer.BYTES) throw new IOException("a block is too short");
+            if (size < Integer.BYTES) throw damaged("a block is too short");
             int start = read(position, size + TRAILER_BYTES);
             int end = start + size;
             var crc = new CRC32C();
             crc.update(window.array(), start, size + 1);
             if (window.get(end) != 0 || window.getInt(end + 1) != LevelDbLogs.masked(crc))
-                throw new IOException("a block is compressed or damaged");
+                throw damaged("a block has a wrong checksum");
             int wholeKeys = window.getInt(end - Integer.BYTES);
             return new Block(window.array(), start, end - Integer.BYTES * (1 + wholeKeys));
         }
 
         /** Brings these bytes of the table into the window, and returns their place there. */
         private int read(long position, int size) throws IOException {
-            if (position < 0 || size < 0) throw new EOFException();
+            if (position < 0 || size < 0) throw damaged("a block is missing");
             if (position < windowStart || position - windowStart > window.limit() - size) {
                 var table = Objects.requireNonNull(file);
-                if (position > table.size() - size) throw new EOFException();
+                if (position > table.size() - size) throw damaged("a block is missing");
                 if (size > window.capacity())
                     window = ByteBuffer.allocate(Math.max(size, READ_BYTES)).order(ByteOrder.LITTLE_ENDIAN);
                 windowStart = position;
                 window.clear();
                 while (window.position() < size) {
-                    if (table.read(window, position + window.position()) < 0) throw new EOFException();
+                    if (table.read(window, position + window.position()) < 0) throw damaged("a block is missing");
                 }
                 window.flip();
             }
             return (int) (position - windowStart);
+        }
+
+        private IOException damaged(String how) {
+            return LevelDbLogs.damaged(path + " is damaged: " + how);
         }
 
         void closeTable() throws IOException {

@@ -54,8 +54,9 @@ public final class StoreDirectories {
         var names = names();
         UncheckedIOException unreadable = null;
         for (var name : names.reversed()) {
+            OpenStore store = null;
             try {
-                var store = open(name);
+                store = open(name);
                 if (fits(store, log)) {
                     names.stream().filter(other -> !other.equals(name)).forEach(this::delete);
                     return store;
@@ -65,6 +66,7 @@ public final class StoreDirectories {
             } catch (UncheckedIOException e) {
                 LOG.warn("store {} can not be read", parent.resolve(name), e);
                 if (unreadable == null) unreadable = e;
+                if (store != null) store.engine().close();
             }
         }
         if (unreadable != null) throw unreadable;

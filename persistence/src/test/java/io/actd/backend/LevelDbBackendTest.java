@@ -79,7 +79,7 @@ final class LevelDbBackendTest {
         var seen = new ArrayList<String>();
         backend.forEach(Bucket.KEY, bytes("k2"), bytes("k8"), (key, value) -> {
             if (seen.isEmpty()) atFirstRow.run();
-            seen.add(text(key) + "=" + value.length);
+            seen.add(text(key) + "=" + Arrays.hashCode(value));
         });
         return seen;
     }
@@ -93,8 +93,10 @@ final class LevelDbBackendTest {
                 model.remove(key);
                 batch.delete(Bucket.KEY, bytes(key));
             } else {
-                model.put(key, random.nextInt(i % 500 == 0 ? 400_000 : 4000));
-                batch.put(Bucket.KEY, bytes(key), new byte[model.get(key)]);
+                var value = new byte[random.nextInt(i % 500 == 0 ? 400_000 : 4000)];
+                random.nextBytes(value);
+                model.put(key, Arrays.hashCode(value));
+                batch.put(Bucket.KEY, bytes(key), value);
             }
         }
         batch.put(Bucket.META, bytes("k5"), bytes("other"));
@@ -132,7 +134,9 @@ final class LevelDbBackendTest {
         }
         try (var backend = open()) {
             var refused = assertThrows(UncheckedIOException.class, () -> each(backend, () -> {}));
-            assertTrue(refused.getMessage().contains("checksum"), refused::toString);
+            assertTrue(
+                    refused.getMessage().contains(library == Library.LEVELDB ? "has a wrong checksum" : "checksum"),
+                    refused::toString);
         }
     }
 
