@@ -40,7 +40,7 @@
 
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
-    <pekko.http.version>1.3.0</pekko.http.version>
+    <pekko.http.version>1.3.0</pekko.http.version> <!-- all modules need one version, also pekko-http-spray-json -->
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
     <pekko.management.version>1.1.1</pekko.management.version>
     <pekko.grpc.plugin.version>1.1.0</pekko.grpc.plugin.version>
@@ -50,7 +50,6 @@
     <guava.version>33.8.0-jre</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -63,6 +62,7 @@
     <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
     <grpc.java.version>1.86.0</grpc.java.version>
+    <swagger.version>2.1.22</swagger.version>
     <jetcd.version>0.8.7</jetcd.version>
 
     <errorprone.version>2.45.0</errorprone.version>
@@ -82,7 +82,7 @@
     <!-- false in ./check, whose Maven has the options that Error Prone needs: one javac for all modules takes half the time. -->
     <javac.fork>true</javac.fork>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
-         starve actors (JDK-8321335) unless the pool decides by its JDK, as node's application.conf has it decide. -->
+         starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
     <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${quick.start} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
@@ -154,9 +154,6 @@
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
-      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>

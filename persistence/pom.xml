@@ -17,8 +17,8 @@
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId></dependency>
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency> <!-- members are stored as JSON -->
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency> <!-- the cache of pairs -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId><scope>test</scope></dependency>
@@ -30,6 +30,10 @@
       <!-- The jar without a classifier has the native code for all other machines. -->
       <id>rocksdb-elsewhere</id>
       <activation><os><arch>!amd64</arch></os></activation>
+      <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>
+    </profile>
+    <profile>
+      <id>release</id>
       <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>
     </profile>
   </profiles>

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,9 @@ final class Servers implements AutoCloseable {
     Servers(Path dir) throws IOException {
         var urls = new ArrayList<URL>();
         for (var jar : jars(dir)) urls.add(jar.toUri().toURL());
+        // RocksDB is too large to be contained. Machines without a native LevelDB have it on the test's class path.
+        for (var found : Collections.list(Servers.class.getClassLoader().getResources("org/rocksdb/RocksDB.class")))
+            urls.add(((JarURLConnection) found.openConnection()).getJarFileURL());
         urls.add(Servers.class.getProtectionDomain().getCodeSource().getLocation());
         classes = new URLClassLoader("actd", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
             /** Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars. */
