@@ -25,7 +25,7 @@ final class RealProcesses {
     private static final Duration PATIENCE = Duration.ofHours(2);
     private static final Duration END_PATIENCE = Duration.ofSeconds(30);
 
-    /** Every test of every module except {@code multi-jvm-tests}, which has its rounds. So no tagged test is left out. */
+    /** Every test of every module except {@code multi-jvm-tests}, whose stories would take hours at this scale. */
     private static final String IN_FULL = """
             mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dleft.to.soak=nothing -Detcd="$(bench/get-etcd)" -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dstories.scale=8 -Djoin.rounds=50""";
@@ -34,6 +34,14 @@ final class RealProcesses {
     private static final String PLUG_INS = """
             mvn -B -Dfast -pl pekko-persistence -am verify -Dleft.to.soak=nothing -Dactd.etcd="$(bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
+
+    private static final String STORIES = """
+            mvn -B -Dfast -pl multi-jvm-tests -am verify -Dleft.to.soak=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+            -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
+
+    /** The stories in which the storage engine matters. */
+    private static final String OF_ENGINES =
+            "CrashIT,PowerLostIT,PowerLostAloneIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
     private final Path project;
     private final Path target;
@@ -90,6 +98,8 @@ final class RealProcesses {
     /** Runs those tests in full of which {@code ./check} runs only a part; true if they succeeded. */
     boolean testInFull() throws IOException {
         boolean ok = testInFull("tests", IN_FULL);
+        ok &= testInFull("stories", STORIES + "'io.actd.e2e.**.*IT'");
+        ok &= testInFull("stories on RocksDB", "ETCD_BACKEND=rocksdb " + STORIES + OF_ENGINES);
         return testInFull("tests of plug-ins", PLUG_INS) && ok;
     }
 
