@@ -17,6 +17,10 @@ for jar in ctl/target/tools/lib/*.jar; do
 done
 cp node/src/main/scripts/find-jdk.sh ctl/src/main/scripts/tool.sh "$top/lib/scripts/"
 cp node/src/main/scripts/PlainLambdas.java "$top/lib/scripts/"
+(
+    . node/src/main/scripts/find-jdk.sh
+    [ "$jdk_feature" -lt 25 ] || "$jdk/bin/javac" --release 25 "$top/lib/scripts/PlainLambdas.java"
+)
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp ctl/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 cp deploy/systemd/* "$top/lib/systemd/"

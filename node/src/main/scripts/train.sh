@@ -3,6 +3,7 @@
 # thousand requests and are stopped. The JVM of one of them records the classes it loaded and the hot methods: an AOT cache
 # (JDK 25 on) or a CDS archive. A failure here only costs speed.
 dist=$1
+unset ACTD_CLASSPATH ACTD_FAILPOINTS
 scripts=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd -P)
 launcher=${2-$scripts/../../../../bin/actd}
 rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/lambdas.jar" "$dist/made-from" "$dist/version"
@@ -24,9 +25,11 @@ fi
 work=$(mktemp -d) || skip "no temporary directory"
 trap 'rm -rf "$work"' EXIT
 classpath=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
-if [ "$jdk_feature" -ge 25 ] && [ -x "$jdk/bin/javac" ]; then
-    "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$scripts/PlainLambdas.java" "$work/lambdas.jar" "${classpath#:}" &&
-        mv "$work/lambdas.jar" "$dist/lambdas.jar"
+if [ "$jdk_feature" -ge 25 ]; then
+    program=$scripts/PlainLambdas.java
+    [ ! -r "$scripts/PlainLambdas.class" ] || program=PlainLambdas # a release needs no compiler
+    "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$scripts" "$program" "$work/lambdas.jar" "${classpath#:}" &&
+        mv "$work/lambdas.jar" "$dist/lambdas.jar" || rm -f "$dist/lambdas.jar"
 fi
 made_from "$dist" >"$dist/made-from"
 quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
@@ -35,4 +38,4 @@ quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
 "$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${classpath#:}" io.actd.node.rehearsal.Rehearsal "$launcher" "$work" "$option$work/cache" ||
     echo "actd: the rehearsal was cut short, the first requests will be slower" >&2
 [ -s "$work/cache" ] || skip "the JVM wrote no cache"
-mv "$work/cache" "$cache"
+mv "$work/cache" "$cache.new" && mv "$cache.new" "$cache"
