@@ -357,7 +357,13 @@ class ClusterIT {
         refusesWhatRequiresALeader(survivor);
 
         survivor.kill9();
+        var copy = SERVERS.newDirectory().resolve("copy");
+        assertEquals(
+                0,
+                Command.run(List.of("cp", "-r", survivor.config().dataDir().toString(), copy.toString()), Map.of(), "")
+                        .exitCode());
         ServerProcess alone = SERVERS.launch(survivor.config()
+                .with(copy, survivor.config().clientPort(), survivor.config().peerPort())
                 .in(survivor.config().initialCluster(), survivor.config().name(), "--force-new-cluster"));
         alone.awaitReady();
         String list = out(alone, "member", "list");

@@ -107,7 +107,7 @@ public final class Main {
         Validation.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();
-        if (environment.containsKey("ACTD_FAILPOINTS"))
+        if (!environment.getOrDefault("ACTD_FAILPOINTS", "").isBlank())
             ServiceLoader.load(Failpoints.Schedule.class)
                     .findFirst()
                     .orElseThrow(() -> new ConfigException("ACTD_FAILPOINTS needs actd-testkit in ACTD_CLASSPATH"))

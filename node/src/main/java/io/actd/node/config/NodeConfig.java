@@ -245,7 +245,12 @@ public record NodeConfig(
         var domain = settings.text("discovery-srv");
         // A member that has been in a cluster needs no name server to go on with it.
         if (domain.isEmpty() || Wal.exists(new SystemDisk(), walDir)) return Map.of(name, own);
-        return SrvRecords.founders("dns:", domain, settings.text("discovery-srv-name"), name, own);
+        return SrvRecords.founders(
+                System.getProperty("java.naming.provider.url", "dns:"),
+                domain,
+                settings.text("discovery-srv-name"),
+                name,
+                own);
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.actd.node.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.node.Actd;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
+import io.actd.testkit.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -12,18 +15,24 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Founding by DNS (spec OP-50), with a name server that knows one service. */
 class SrvRecordsTest {
     private static final String SERVICE = "_etcd-server-blue._tcp.example.org";
 
     private DatagramSocket socket;
+    private volatile List<Integer> ports = List.of(2381, 2380);
 
     @BeforeEach
     void start() throws Exception {
@@ -49,7 +58,7 @@ class SrvRecordsTest {
         }
     }
 
-    private static byte[] answer(byte[] question) throws IOException {
+    private byte[] answer(byte[] question) throws IOException {
         int end = 12;
         while (question[end] != 0) end += question[end] + 1;
         end += 5; // the name's last byte, type and class
@@ -63,7 +72,7 @@ class SrvRecordsTest {
         out.writeShort(known ? 2 : 0);
         out.writeInt(0);
         out.write(question, 12, end - 12);
-        for (int port = 2381; known && port >= 2380; port--) {
+        for (int port : known ? ports : List.<Integer>of()) {
             out.writeShort(0xc00c); // the name that was asked for
             out.writeShort(33);
             out.writeShort(1);
@@ -87,6 +96,39 @@ class SrvRecordsTest {
     void ownRecord_hasTheName_othersANumber() throws Exception {
         var founders = founders("blue", "http://127.0.0.1:2381");
         assertEquals("{0=[http://localhost:2380], me=[http://localhost:2381]}", founders.toString());
+    }
+
+    @Test
+    void members_foundOneCluster(@TempDir Path dir) throws Exception {
+        ports = List.of(Ports.free(), Ports.free());
+        var starts = ports.stream()
+                .<Callable<Actd>>map(port -> () -> Actd.start(Map.of(
+                        "name",
+                        "m" + port,
+                        "data-dir",
+                        dir.resolve("m" + port).toString(),
+                        "discovery-srv",
+                        "example.org",
+                        "discovery-srv-name",
+                        "blue",
+                        "listen-client-urls",
+                        "http://127.0.0.1:0",
+                        "advertise-client-urls",
+                        "http://127.0.0.1:0",
+                        "listen-peer-urls",
+                        "http://127.0.0.1:" + port,
+                        "initial-advertise-peer-urls",
+                        "http://localhost:" + port)));
+        System.setProperty("java.naming.provider.url", "dns://127.0.0.1:" + socket.getLocalPort());
+        try (var threads = Executors.newFixedThreadPool(2)) {
+            var members = threads.invokeAll(starts.toList(), 2, TimeUnit.MINUTES);
+            try (var one = members.getFirst().get();
+                    var other = members.getLast().get()) {
+                assertFalse(one.isLeader() && other.isLeader(), "each member founded its own cluster");
+            }
+        } finally {
+            System.clearProperty("java.naming.provider.url");
+        }
     }
 
     @Test

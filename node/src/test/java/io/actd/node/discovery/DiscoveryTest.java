@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.node.Actd;
 import io.actd.node.run.StartException;
+import io.actd.testkit.Authority;
+import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,10 +45,8 @@ class DiscoveryTest {
         registry.close();
     }
 
-    private static String freePeer() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
-        }
+    private static String freePeer() {
+        return "http://127.0.0.1:" + Ports.free();
     }
 
     private static Map<String, String> flags(String name) throws IOException {
@@ -118,6 +116,52 @@ class DiscoveryTest {
             assertEquals("failed to join discovery cluster (discovery: cluster is full)", refusal("m4", "three"));
         } finally {
             members.parallelStream().forEach(Actd::close);
+        }
+    }
+
+    @Test
+    void registryWithTlsAndUsers_isReached() throws Exception {
+        new Authority(dir, "ca.crt").issue("own", "own", "127.0.0.1");
+        var own = flags("secure");
+        own.putAll(Map.of(
+                "listen-client-urls",
+                FREE + ",https://127.0.0.1:" + Ports.free(),
+                "cert-file",
+                dir + "/own.crt",
+                "key-file",
+                dir + "/own.key",
+                "trusted-ca-file",
+                dir + "/ca.crt",
+                "client-cert-auth",
+                "true"));
+        try (var secure = Actd.start(own);
+                var admin = Client.builder()
+                        .endpoints(secure.clientUrls().getFirst())
+                        .build()) {
+            var root = bytes("root");
+            admin.getKVClient()
+                    .put(bytes("/_etcd/registry/one/_config/size"), bytes("1"))
+                    .get();
+            admin.getAuthClient().userAdd(root, bytes("secret")).get();
+            admin.getAuthClient().userGrantRole(root, root).get();
+            admin.getAuthClient().authEnable().get();
+            var flags = flags("founder", "one");
+            flags.putAll(Map.of(
+                    "discovery-endpoints",
+                    secure.clientUrls().getLast(),
+                    "discovery-cacert",
+                    dir + "/ca.crt",
+                    "discovery-cert",
+                    dir + "/own.crt",
+                    "discovery-key",
+                    dir + "/own.key",
+                    "discovery-user",
+                    "root",
+                    "discovery-password",
+                    "secret"));
+            try (var founder = Actd.start(flags)) {
+                assertEquals(true, founder.isLeader());
+            }
         }
     }
 
