@@ -62,7 +62,7 @@ final class Unsynced<C> {
         return done.removeIf(change -> change.nanos > time.nanos());
     }
 
-    /** What is left, in order. */
+    /** The content that is left, in order. */
     List<C> changes() {
         return done.stream().map(Done::change).toList();
     }
