@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.Servers;
@@ -11,10 +12,15 @@ import io.actd.e2e.server.Target;
 import io.actd.testkit.Authority;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.grpc.Status;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +54,23 @@ class TlsIT {
             cluster.authority().issue("member", "renewed", "127.0.0.1");
             var restarted = members.get(2);
             restarted.kill9();
-            client.getKVClient().put(bytes("a"), bytes("2")).get(60, TimeUnit.SECONDS);
+            Await.until("a surviving member answers", Duration.ofSeconds(60), () -> isPut(client, "a", "2"));
             assertEquals("2", Members.get(restarted.restart(), "a"));
+        }
+    }
+
+    /** False if jetcd chose its connection to a killed member. gRPC reports that as UNAVAILABLE, or as a closed channel. */
+    private static boolean isPut(Client client, String key, String value) {
+        try {
+            client.getKVClient()
+                    .put(bytes(key), bytes(value))
+                    .orTimeout(60, TimeUnit.SECONDS)
+                    .join();
+            return true;
+        } catch (CompletionException e) {
+            var status = Status.fromThrowable(e);
+            if (status.getCode() == Status.Code.UNAVAILABLE || status.getCause() instanceof IOException) return false;
+            throw e;
         }
     }
 
