@@ -125,7 +125,8 @@ public final class ApiServer {
                     config.pingTimeout(),
                     patience,
                     memory.of(Memory.Holder.CONNECTIONS),
-                    limits);
+                    limits,
+                    materializer);
             var connections = new ClientPort(system.classicSystem(), settings, http2, context, waiting);
             try {
                 var address = new InetSocketAddress(networkInterface, port);

@@ -2,8 +2,9 @@ package io.actd.api;
 
 import io.actd.api.http1.DirectCalls;
 import io.actd.api.http1.Http1Connection;
-import io.actd.api.http2.Http2Connection;
 import io.actd.api.http2.Http2Settings;
+import io.actd.api.http2.SocketTransport;
+import io.actd.api.http2.TlsTransport;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.limit.WaitingCalls;
 import io.actd.api.metrics.Limit;
@@ -43,8 +44,8 @@ import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Serves the connections of one port: HTTP/1 by {@link DirectCalls} and {@link Http1Connection}, HTTP/2 by {@link Http2Connection}.
- * With TLS the handshake chooses between them; without, the client's first bytes do.
+ * Serves the connections of one port: HTTP/1 by {@link DirectCalls} and {@link Http1Connection}, HTTP/2 by {@link SocketTransport}
+ * and {@link TlsTransport}. With TLS the handshake chooses between them; without, the client's first bytes do.
  */
 final class ClientPort {
     /** Stands in the place of TLS. pekko-http's own stage for that makes the JDK read all its trusted certificates. */
@@ -74,8 +75,8 @@ final class ClientPort {
         this.connections = new MasterServerTerminator(system.log());
         var fullServer = fullServer(context.isSecure());
         var first = Flow.fromGraph(new Http1Connection(http2.handler(), fullServer));
-        var second = Flow.fromGraph(new Http2Connection(http2));
         if (context instanceof HttpsConnectionContext secure) {
+            var second = Flow.fromGraph(new TlsTransport(http2));
             this.server = (connection, begun) -> run(
                     connection,
                     begun,
@@ -84,10 +85,11 @@ final class ClientPort {
                             .asJava());
         } else {
             var plainFirst = withoutTls(first);
-            var plainSecond = withoutTls(second);
             this.server = (connection, begun) -> {
-                if (DirectCalls.mayServe(begun)) runDirectly(connection, begun, http2, fullServer);
-                else run(connection, begun, Http2Connection.beginsWith(begun) ? plainSecond : plainFirst);
+                if (SocketTransport.beginsWith(begun))
+                    register(connection, SocketTransport.serve(connection, begun, http2));
+                else if (DirectCalls.mayServe(begun)) runDirectly(connection, begun, http2, fullServer);
+                else run(connection, begun, plainFirst);
             };
         }
     }

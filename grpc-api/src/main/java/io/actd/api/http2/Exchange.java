@@ -45,6 +45,10 @@ final class Exchange {
         return id;
     }
 
+    boolean isRequestComplete() {
+        return request.isComplete();
+    }
+
     boolean isClosed() {
         return closed;
     }
@@ -81,7 +85,7 @@ final class Exchange {
         pending = null;
         boolean empty = head.wantsNoBody() || answer.entity().isKnownEmpty();
         if (!closed && !all.hasMemoryForHeaders()) reset(ErrorCode.INTERNAL_ERROR);
-        if (closed || empty) Exchanges.cancel(answer, all.materializer());
+        if (closed || empty) all.cancel(answer);
         if (closed) return;
         writeHeaders(answer, empty);
         if (empty) {

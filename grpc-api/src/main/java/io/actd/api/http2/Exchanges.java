@@ -13,19 +13,17 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.pekko.Done;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The open streams of one connection. Gives their requests to the handler, and shares the connection among their responses. Runs
- * in the connection's stage; only the handler's answers come on other threads.
+ * in the connection's turns; only the handler's answers come on other threads.
  */
 final class Exchanges {
     /** Every window begins with this size (RFC 9113 §6.9.2). */
@@ -40,10 +38,13 @@ final class Exchanges {
 
     /** What the streams need of their connection. */
     interface Connection {
-        GraphStageLogic stage();
+        /** Any thread. Runs the step in a later turn, unless the connection has ended. */
+        void execute(Runnable step);
 
-        /** Runs streams in the connection's actor. */
-        Materializer subFusingMaterializer();
+        /** As {@link Transport#requireStage}. */
+        boolean requireStage();
+
+        GraphStageLogic stage();
 
         /** Sends what can be sent. */
         void flush();
@@ -70,9 +71,8 @@ final class Exchanges {
 
     private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean answersAnnounced = new AtomicBoolean();
-    private final AsyncCallback<Done> onAnswers;
     /** Set when the connection has ended, to cancel the responses that come later. */
-    private volatile @Nullable Materializer afterEnd;
+    private volatile boolean ended;
 
     /** Requests that the handler still works on. The client may have reset their streams. */
     private int unanswered;
@@ -89,7 +89,6 @@ final class Exchanges {
         this.writer = writer;
         this.budget = budget;
         this.blank = blank;
-        this.onAnswers = connection.stage().createAsyncCallback(done -> takeAnswers());
     }
 
     // ---- for the connection
@@ -120,7 +119,15 @@ final class Exchanges {
     /** Called after all frames of one read from the socket. By then, nearly every unary request is complete. */
     void dispatch() {
         sendWaiting(); // before new responses use up the window
-        for (var exchange = arrived.poll(); exchange != null; exchange = arrived.poll()) {
+        while (!arrived.isEmpty()) {
+            if (!arrived.element().isRequestComplete() && !connection.requireStage()) {
+                connection.execute(() -> {
+                    dispatch();
+                    connection.flush();
+                });
+                return;
+            }
+            var exchange = arrived.remove();
             if (!exchange.isClosed()) dispatch(exchange);
         }
     }
@@ -128,12 +135,18 @@ final class Exchanges {
     private void dispatch(Exchange exchange) {
         try {
             var response = settings.handler().apply(exchange.request(blank)).toCompletableFuture();
-            if (response.isDone()) exchange.respond((HttpResponse) response.join());
+            if (response.isDone() && canSend((HttpResponse) response.join()))
+                exchange.respond((HttpResponse) response.join());
             else awaitAnswer(exchange, response);
         } catch (RefusedHead refused) {
             connection.met(Limit.METADATA);
             exchange.respond((HttpResponse) Answers.failed(refused.status).withStatus(refused.httpStatus));
         }
+    }
+
+    /** If not, a later turn can. */
+    private boolean canSend(HttpResponse response) {
+        return response.entity().isStrict() || connection.requireStage();
     }
 
     private void awaitAnswer(Exchange exchange, CompletionStage<?> response) {
@@ -142,17 +155,25 @@ final class Exchanges {
         response.thenAccept(later -> answered(new Answer(exchange, (HttpResponse) later)));
     }
 
-    /** Any thread. The stage gets one message for all answers that come before its next turn. */
+    /** Any thread. The connection gets one step for all answers that come before its next turn. */
     private void answered(Answer answer) {
         answers.add(answer);
-        var materializer = afterEnd;
-        if (materializer != null) cancelAnswers(materializer);
-        else if (!answersAnnounced.getAndSet(true)) onAnswers.invoke(Done.getInstance());
+        if (ended) cancelAnswers();
+        else announceAnswers();
+    }
+
+    private void announceAnswers() {
+        if (!answersAnnounced.getAndSet(true)) connection.execute(this::takeAnswers);
     }
 
     private void takeAnswers() {
         answersAnnounced.set(false);
-        for (var answer = answers.poll(); answer != null; answer = answers.poll()) {
+        for (var answer = answers.peek(); answer != null && !ended; answer = answers.peek()) {
+            if (!canSend(answer.response)) {
+                announceAnswers();
+                break;
+            }
+            answers.remove();
             unanswered--;
             answer.to.respond(answer.response);
         }
@@ -191,22 +212,21 @@ final class Exchanges {
         return window > 0 && writer.length() < GATHERED_BYTES;
     }
 
-    /** @param materializer outlives the connection */
-    void closeAll(Materializer materializer) {
-        afterEnd = materializer;
+    void closeAll() {
+        ended = true;
         List.copyOf(open.values()).forEach(Exchange::close);
-        cancelAnswers(materializer);
+        cancelAnswers();
     }
 
-    private void cancelAnswers(Materializer materializer) {
-        for (var answer = answers.poll(); answer != null; answer = answers.poll())
-            cancel(answer.response, materializer);
+    private void cancelAnswers() {
+        for (var answer = answers.poll(); answer != null; answer = answers.poll()) cancel(answer.response);
     }
 
     // ---- for the streams
 
     /** Tells the source of a body that nobody will read it. */
-    static void cancel(HttpResponse response, Materializer materializer) {
+    void cancel(HttpResponse response) {
+        var materializer = settings.materializer();
         if (response.entity().isStrict() || materializer.isShutdown()) return;
         response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
     }
@@ -258,14 +278,15 @@ final class Exchanges {
         return connection.stage();
     }
 
+    /** Runs streams in the actor of the connection's stage. */
     Materializer materializer() {
-        return connection.subFusingMaterializer();
+        return stage().subFusingMaterializer();
     }
 
     /** Waits for the connection's next turn, so that the parts of many streamed responses need one write. */
     void flush() {
         if (writer.length() >= GATHERED_BYTES) connection.flush();
         else if (!answersAnnounced.getAndSet(true))
-            materializer().executionContext().execute(() -> onAnswers.invoke(Done.getInstance()));
+            materializer().executionContext().execute(() -> connection.execute(this::takeAnswers));
     }
 }

@@ -1,6 +1,5 @@
 package io.actd.api.http2;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import org.apache.pekko.http.shaded.com.twitter.hpack.Decoder;
 import org.apache.pekko.util.ByteString;
@@ -58,12 +57,12 @@ final class HeaderReader {
     }
 
     private void decode(RequestHead head) {
-        var input = new ByteArrayInputStream(left.toArrayUnsafe());
+        var input = ByteString.fromArrayUnsafe(left.toArrayUnsafe()).asInputStream(); // takes no lock for each byte
         try {
             decoder.decode(input, (name, value, known, sensitive) -> head.add(name, value, known));
+            left = left.takeRight(input.available());
         } catch (IOException e) {
             throw new ConnectionError(ErrorCode.COMPRESSION_ERROR, String.valueOf(e.getMessage()));
         }
-        left = left.takeRight(input.available());
     }
 }

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.dispatch.Futures;
-import org.apache.pekko.http.impl.engine.server.HttpAttributes;
 import org.apache.pekko.http.impl.engine.server.ServerTerminator;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpProtocol;
@@ -15,34 +18,19 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.http.scaladsl.model.HttpProtocols$;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.FlowShape;
-import org.apache.pekko.stream.Inlet;
-import org.apache.pekko.stream.Outlet;
-import org.apache.pekko.stream.TLSProtocol.SendBytes;
-import org.apache.pekko.stream.TLSProtocol.SessionBytes;
-import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
-import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
-import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
-import org.apache.pekko.stream.stage.GraphStageWithMaterializedValue;
-import org.apache.pekko.stream.stage.InHandler;
-import org.apache.pekko.stream.stage.OutHandler;
-import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
-import scala.Tuple2;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The server's side of an HTTP/2 connection: the client's bytes go in, and the bytes for the client come out. It handles the frames
- * that concern the whole connection, and leaves the others to {@link Exchanges}. While the client does not read, neither does
- * this stage.
+ * The server's side of an HTTP/2 connection. It handles the frames that concern the whole connection, and leaves the others to
+ * {@link Exchanges}. While the client does not read, neither does this class. Runs in the turns of its {@link Transport}.
  */
-public final class Http2Connection
-        extends GraphStageWithMaterializedValue<FlowShape<SslTlsInbound, SslTlsOutbound>, ServerTerminator> {
+final class Http2Connection implements Exchanges.Connection, ServerTerminator {
     // RFC 9113 §6.5.2
     private static final short HEADER_TABLE_SIZE = 1;
     private static final short ENABLE_PUSH = 2;
@@ -58,8 +46,8 @@ public final class Http2Connection
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
-    private static final HttpProtocol HTTP_2 =
-            (HttpProtocol) HttpProtocols$.MODULE$.getForKey("HTTP/2.0").get();
+    private static final HttpRequest BLANK = HttpRequest.create().withProtocol((HttpProtocol)
+            HttpProtocols$.MODULE$.getForKey("HTTP/2.0").get());
 
     private enum Timer {
         PING,
@@ -68,294 +56,275 @@ public final class Http2Connection
         END
     }
 
-    private final Inlet<SslTlsInbound> in = Inlet.create("Http2Connection.in");
-    private final Outlet<SslTlsOutbound> out = Outlet.create("Http2Connection.out");
-    private final FlowShape<SslTlsInbound, SslTlsOutbound> shape = FlowShape.of(in, out);
     private final Http2Settings settings;
+    private final Transport transport;
+    private final InetSocketAddress client;
+    private final Budget budget;
+    private final FrameReader frames = new FrameReader();
+    private final HeaderReader headers;
+    private final FrameWriter writer = new FrameWriter();
+    private final Exchanges exchanges;
+    private final Map<Timer, Cancellable> timers = new EnumMap<>(Timer.class);
+    private final Promise<Http.HttpTerminated> ended = Futures.promise();
 
-    /** The stage needs pekko-http's attributes with the client's address and, with TLS, the session. */
-    public Http2Connection(Http2Settings settings) {
+    private int newestStream;
+    private int receivedBytes;
+    private int settingsFrames;
+    private int idleFrames;
+    private long idleFramesSince = System.nanoTime();
+    private boolean heard;
+    /** No new stream is taken, and the connection ends with its last stream. */
+    private boolean ending;
+
+    /** @param session null without TLS */
+    Http2Connection(
+            Http2Settings settings, Transport transport, InetSocketAddress client, @Nullable SSLSession session) {
         this.settings = settings;
+        this.transport = transport;
+        this.client = client;
+        this.budget = new Budget(settings.memory());
+        this.headers = new HeaderReader(budget);
+        var blank = BLANK.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client));
+        if (session != null) blank = blank.addAttribute(AttributeKeys.sslSession, SslSessionInfo.create(session));
+        this.exchanges =
+                new Exchanges(this, settings, writer, budget, (org.apache.pekko.http.scaladsl.model.HttpRequest) blank);
     }
 
-    /** Whether a connection without TLS that begins with these bytes speaks HTTP/2. No method of HTTP/1 begins with PRI. */
-    public static boolean beginsWith(ByteString first) {
-        return first.take(3).equals(FrameReader.PREFACE.take(3));
+    /** Comes before everything else. The next {@link #flush} sends the server's settings. */
+    void onStart() {
+        var own = ByteBuffer.allocate(2 * Frame.SETTING_BYTES);
+        own.putShort(MAX_CONCURRENT_STREAMS).putInt(settings.maxStreams());
+        own.putShort(INITIAL_WINDOW_SIZE).putInt(RequestBody.WINDOW_BYTES);
+        writer.frame(Frame.SETTINGS, 0, 0, ByteString.fromArrayUnsafe(own.array()));
+        writer.windowUpdate(0, WINDOW_BYTES - Exchanges.FIRST_WINDOW_BYTES);
+        if (settings.pingInterval().isPositive()) schedule(Timer.PING, settings.pingInterval());
+    }
+
+    /** Takes the client's next bytes. */
+    void onBytes(ByteString bytes) {
+        heard = true;
+        if (!isOver()) {
+            try {
+                frames.add(bytes);
+                for (var frame = frames.next(); frame != null; frame = frames.next()) onFrame(frame);
+                exchanges.dispatch();
+            } catch (ConnectionError error) {
+                if (error.code == ErrorCode.ENHANCE_YOUR_CALM) met(Limit.FRAMES);
+                goAway(error.code, String.valueOf(error.getMessage()), LAST_WORDS);
+                exchanges.closeAll();
+            }
+        }
+        flush();
+    }
+
+    /** The transport has ended. A second call does nothing. */
+    void onEnd() {
+        if (!ended.trySuccess(Http.HttpConnectionTerminated$.MODULE$)) return;
+        ending = true;
+        timers.values().forEach(Cancellable::cancel);
+        exchanges.closeAll();
+        budget.freeAll();
+    }
+
+    private void onFrame(Frame frame) {
+        headers.checkOrder(frame);
+        switch (frame.type()) {
+            case Frame.HEADERS, Frame.CONTINUATION -> onHeaders(frame);
+            case Frame.DATA -> onData(frame);
+            case Frame.WINDOW_UPDATE -> onWindowUpdate(frame);
+            case Frame.RST_STREAM -> onReset(frame);
+            case Frame.SETTINGS -> onSettings(frame);
+            case Frame.PING -> onPing(frame);
+            // Priorities and unknown frames mean nothing here. After GOAWAY, the client closes the connection.
+            default -> countIdleFrame();
+        }
+    }
+
+    private void onHeaders(Frame frame) {
+        var block = headers.add(frame);
+        if (block == null || block.stream() <= newestStream) countIdleFrame();
+        if (block == null) return;
+        // A second block of a stream has trailers. They end the request, and this server reads none of them.
+        boolean last = block.endsStream() || block.stream() <= newestStream;
+        if (block.stream() > newestStream) {
+            newestStream = block.stream();
+            if (ending) writer.reset(newestStream, ErrorCode.REFUSED_STREAM);
+            else exchanges.open(newestStream, block.head());
+        }
+        if (last) exchanges.receive(block.stream(), ByteString.emptyByteString(), 0, true);
+    }
+
+    private int begunStream(Frame frame) {
+        ConnectionError.require(frame.stream() <= newestStream, "a frame came before its stream began");
+        return frame.stream();
+    }
+
+    private void onData(Frame frame) {
+        var content = frame.content();
+        boolean last = frame.has(Frame.END_STREAM);
+        if (content.isEmpty() && !last) countIdleFrame();
+        exchanges.receive(begunStream(frame), content, frame.payload().length(), last);
+        receivedBytes += frame.payload().length();
+        if (receivedBytes > WINDOW_BYTES / 4) {
+            writer.windowUpdate(0, receivedBytes);
+            receivedBytes = 0;
+        }
+    }
+
+    private void onWindowUpdate(Frame frame) {
+        int bytes = Frame.number(frame.payload(), 0, 4) & Integer.MAX_VALUE;
+        var exchange = exchanges.find(begunStream(frame));
+        if (frame.stream() == 0) {
+            ConnectionError.require(bytes > 0, "a window grows by nothing");
+            exchanges.widenConnection(bytes);
+        } else if (exchange != null) {
+            if (bytes > 0) exchange.widen(bytes);
+            else exchange.reset(ErrorCode.PROTOCOL_ERROR);
+        }
+    }
+
+    private void onReset(Frame frame) {
+        countIdleFrame();
+        var exchange = exchanges.find(begunStream(frame));
+        if (exchange != null) exchange.close();
+    }
+
+    private void onSettings(Frame frame) {
+        if (++settingsFrames > MOST_SETTINGS)
+            throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, "too many SETTINGS frames");
+        if (frame.has(Frame.ACK)) return;
+        int window = -1;
+        for (int at = 0; at < frame.payload().length(); at += Frame.SETTING_BYTES) {
+            int value = Frame.number(frame.payload(), at + 2, 4);
+            switch (Frame.number(frame.payload(), at, 2)) {
+                case HEADER_TABLE_SIZE -> writer.limitTable(Integer.toUnsignedLong(value));
+                case ENABLE_PUSH -> ConnectionError.require(value == 0 || value == 1, "ENABLE_PUSH is neither 0 nor 1");
+                case MAX_FRAME_SIZE ->
+                    ConnectionError.require(
+                            value >= Frame.MAX_BYTES && value < 1 << 24, "MAX_FRAME_SIZE is out of range");
+                case INITIAL_WINDOW_SIZE -> {
+                    if (value < 0) throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, "the window is too large");
+                    window = value;
+                }
+                default -> {}
+            }
+        }
+        if (window >= 0) exchanges.setWindowOfStreams(window);
+        writer.frame(Frame.SETTINGS, Frame.ACK, 0, ByteString.emptyByteString());
+    }
+
+    private void onPing(Frame frame) {
+        countIdleFrame();
+        if (!frame.has(Frame.ACK)) writer.frame(Frame.PING, Frame.ACK, 0, frame.payload());
+    }
+
+    private void countIdleFrame() {
+        long now = System.nanoTime();
+        if (now - idleFramesSince > SECOND_NANOS) {
+            idleFramesSince = now;
+            idleFrames = 0;
+        }
+        if (++idleFrames > settings.idleFramesPerSecond())
+            throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, "too many frames without a request");
     }
 
     @Override
-    public FlowShape<SslTlsInbound, SslTlsOutbound> shape() {
-        return shape;
+    public void flush() {
+        if (ended.isCompleted()) return;
+        exchanges.sendWaiting();
+        while (transport.isWritable() && writer.length() > 0) {
+            transport.write(exchanges.takeFrames());
+            exchanges.sendWaiting(); // new responses must not overtake the waiting ones
+        }
+        if (isOver() && writer.length() == 0) transport.close();
+        else if (writer.length() < Exchanges.CONGESTED_BYTES) transport.read();
+    }
+
+    private boolean isOver() {
+        return ending && exchanges.isEmpty();
+    }
+
+    private void goAway(ErrorCode code, String text, Duration grace) {
+        if (ending) return;
+        ending = true;
+        writer.goAway(newestStream, code, text);
+        schedule(Timer.END, grace);
+    }
+
+    private void schedule(Timer timer, Duration delay) {
+        var system = settings.materializer().system();
+        timers.put(
+                timer,
+                system.scheduler().scheduleOnce(delay, () -> execute(() -> onTimer(timer)), system.dispatcher()));
+    }
+
+    private void onTimer(Timer timer) {
+        timers.remove(timer);
+        switch (timer) {
+            case PING, PING_TIMEOUT -> checkAlive(timer == Timer.PING_TIMEOUT);
+            case STALLS -> {
+                exchanges.countStalled();
+                flush();
+            }
+            // A socket that is closed in good order would wait for a client that does not read.
+            case END -> {
+                if (transport.isWritable()) transport.close();
+                else transport.reset(new IOException("the client does not read"));
+            }
+        }
     }
 
     @Override
-    public Tuple2<GraphStageLogic, ServerTerminator> createLogicAndMaterializedValue(Attributes attributes) {
-        var client = attributes
-                .getAttribute(HttpAttributes.RemoteAddress.class)
-                .orElseThrow()
-                .address();
-        var session = attributes
-                .getAttribute(HttpAttributes.TLSSessionInfo.class)
-                .map(tls -> SslSessionInfo.create(tls.session()));
-        var blank = HttpRequest.create()
-                .withProtocol(HTTP_2)
-                .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client));
-        if (session.isPresent()) blank = blank.addAttribute(AttributeKeys.sslSession, session.get());
-        var logic = new Logic(client, blank);
-        return new Tuple2<>(logic, logic);
+    public void watchForStalls() {
+        if (!timers.containsKey(Timer.STALLS))
+            schedule(Timer.STALLS, settings.patience().dividedBy(2));
     }
 
-    private final class Logic extends TimerGraphStageLogic
-            implements InHandler, OutHandler, Exchanges.Connection, ServerTerminator {
-        private final InetSocketAddress client;
-        private final Budget budget = new Budget(settings.memory());
-        private final FrameReader frames = new FrameReader();
-        private final HeaderReader headers = new HeaderReader(budget);
-        private final FrameWriter writer = new FrameWriter();
-        private final Exchanges exchanges;
-        private final AsyncCallback<Duration> onTerminate = createAsyncCallback(grace -> {
-            goAway(ErrorCode.NO_ERROR, "", grace);
+    private void checkAlive(boolean pinged) {
+        if (heard || exchanges.isEmpty()) {
+            schedule(Timer.PING, settings.pingInterval());
+        } else if (!pinged) {
+            writer.frame(Frame.PING, 0, 0, ByteString.fromArrayUnsafe(new byte[8]));
+            schedule(
+                    Timer.PING_TIMEOUT,
+                    settings.pingTimeout().isZero() ? settings.pingInterval() : settings.pingTimeout());
+            flush();
+        } else {
+            met(Limit.IDLE);
+            transport.reset(new IOException("the client does not answer a ping"));
+        }
+        heard = false;
+    }
+
+    /** Any thread. Lets open calls finish within the grace period, and then ends the connection. */
+    @Override
+    public Future<Http.HttpTerminated> terminate(FiniteDuration grace, ExecutionContext unused) {
+        execute(() -> {
+            goAway(ErrorCode.NO_ERROR, "", Duration.ofNanos(Math.max(0, grace.toNanos())));
             flush();
         });
-        private final Promise<Http.HttpTerminated> ended = Futures.promise();
+        return ended.future();
+    }
 
-        private int newestStream;
-        private int receivedBytes;
-        private int settingsFrames;
-        private int idleFrames;
-        private long idleFramesSince = System.nanoTime();
-        private boolean heard;
-        /** No new stream is taken, and the connection ends with its last stream. */
-        private boolean ending;
+    @Override
+    public void execute(Runnable step) {
+        transport.execute(() -> {
+            if (!ended.isCompleted()) step.run();
+        });
+    }
 
-        Logic(InetSocketAddress client, HttpRequest blank) {
-            super(shape);
-            this.client = client;
-            this.exchanges = new Exchanges(
-                    this, settings, writer, budget, (org.apache.pekko.http.scaladsl.model.HttpRequest) blank);
-            setHandler(in, this);
-            setHandler(out, this);
-        }
+    @Override
+    public boolean requireStage() {
+        return transport.requireStage();
+    }
 
-        @Override
-        public void preStart() {
-            var own = ByteBuffer.allocate(2 * Frame.SETTING_BYTES);
-            own.putShort(MAX_CONCURRENT_STREAMS).putInt(settings.maxStreams());
-            own.putShort(INITIAL_WINDOW_SIZE).putInt(RequestBody.WINDOW_BYTES);
-            writer.frame(Frame.SETTINGS, 0, 0, ByteString.fromArrayUnsafe(own.array()));
-            writer.windowUpdate(0, WINDOW_BYTES - Exchanges.FIRST_WINDOW_BYTES);
-            if (settings.pingInterval().isPositive()) scheduleOnce(Timer.PING, settings.pingInterval());
-            pull(in);
-        }
+    @Override
+    public GraphStageLogic stage() {
+        return transport.stage();
+    }
 
-        @Override
-        public void onPush() {
-            heard = true;
-            if (grab(in) instanceof SessionBytes received && !isOver()) {
-                try {
-                    frames.add(received.bytes());
-                    for (var frame = frames.next(); frame != null; frame = frames.next()) onFrame(frame);
-                    exchanges.dispatch();
-                } catch (ConnectionError error) {
-                    if (error.code == ErrorCode.ENHANCE_YOUR_CALM) met(Limit.FRAMES);
-                    goAway(error.code, String.valueOf(error.getMessage()), LAST_WORDS);
-                    exchanges.closeAll(materializer());
-                }
-            }
-            flush();
-        }
-
-        @Override
-        public void onPull() {
-            flush();
-        }
-
-        private void onFrame(Frame frame) {
-            headers.checkOrder(frame);
-            switch (frame.type()) {
-                case Frame.HEADERS, Frame.CONTINUATION -> onHeaders(frame);
-                case Frame.DATA -> onData(frame);
-                case Frame.WINDOW_UPDATE -> onWindowUpdate(frame);
-                case Frame.RST_STREAM -> onReset(frame);
-                case Frame.SETTINGS -> onSettings(frame);
-                case Frame.PING -> onPing(frame);
-                // Priorities and unknown frames mean nothing here. After GOAWAY, the client closes the connection.
-                default -> countIdleFrame();
-            }
-        }
-
-        private void onHeaders(Frame frame) {
-            var block = headers.add(frame);
-            if (block == null || block.stream() <= newestStream) countIdleFrame();
-            if (block == null) return;
-            // A second block of a stream has trailers. They end the request, and this server reads none of them.
-            boolean last = block.endsStream() || block.stream() <= newestStream;
-            if (block.stream() > newestStream) {
-                newestStream = block.stream();
-                if (ending) writer.reset(newestStream, ErrorCode.REFUSED_STREAM);
-                else exchanges.open(newestStream, block.head());
-            }
-            if (last) exchanges.receive(block.stream(), ByteString.emptyByteString(), 0, true);
-        }
-
-        private int begunStream(Frame frame) {
-            ConnectionError.require(frame.stream() <= newestStream, "a frame came before its stream began");
-            return frame.stream();
-        }
-
-        private void onData(Frame frame) {
-            var content = frame.content();
-            boolean last = frame.has(Frame.END_STREAM);
-            if (content.isEmpty() && !last) countIdleFrame();
-            exchanges.receive(begunStream(frame), content, frame.payload().length(), last);
-            receivedBytes += frame.payload().length();
-            if (receivedBytes > WINDOW_BYTES / 4) {
-                writer.windowUpdate(0, receivedBytes);
-                receivedBytes = 0;
-            }
-        }
-
-        private void onWindowUpdate(Frame frame) {
-            int bytes = Frame.number(frame.payload(), 0, 4) & Integer.MAX_VALUE;
-            var exchange = exchanges.find(begunStream(frame));
-            if (frame.stream() == 0) {
-                ConnectionError.require(bytes > 0, "a window grows by nothing");
-                exchanges.widenConnection(bytes);
-            } else if (exchange != null) {
-                if (bytes > 0) exchange.widen(bytes);
-                else exchange.reset(ErrorCode.PROTOCOL_ERROR);
-            }
-        }
-
-        private void onReset(Frame frame) {
-            countIdleFrame();
-            var exchange = exchanges.find(begunStream(frame));
-            if (exchange != null) exchange.close();
-        }
-
-        private void onSettings(Frame frame) {
-            if (++settingsFrames > MOST_SETTINGS)
-                throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, "too many SETTINGS frames");
-            if (frame.has(Frame.ACK)) return;
-            int window = -1;
-            for (int at = 0; at < frame.payload().length(); at += Frame.SETTING_BYTES) {
-                int value = Frame.number(frame.payload(), at + 2, 4);
-                switch (Frame.number(frame.payload(), at, 2)) {
-                    case HEADER_TABLE_SIZE -> writer.limitTable(Integer.toUnsignedLong(value));
-                    case ENABLE_PUSH ->
-                        ConnectionError.require(value == 0 || value == 1, "ENABLE_PUSH is neither 0 nor 1");
-                    case MAX_FRAME_SIZE ->
-                        ConnectionError.require(
-                                value >= Frame.MAX_BYTES && value < 1 << 24, "MAX_FRAME_SIZE is out of range");
-                    case INITIAL_WINDOW_SIZE -> {
-                        if (value < 0)
-                            throw new ConnectionError(ErrorCode.FLOW_CONTROL_ERROR, "the window is too large");
-                        window = value;
-                    }
-                    default -> {}
-                }
-            }
-            if (window >= 0) exchanges.setWindowOfStreams(window);
-            writer.frame(Frame.SETTINGS, Frame.ACK, 0, ByteString.emptyByteString());
-        }
-
-        private void onPing(Frame frame) {
-            countIdleFrame();
-            if (!frame.has(Frame.ACK)) writer.frame(Frame.PING, Frame.ACK, 0, frame.payload());
-        }
-
-        private void countIdleFrame() {
-            long now = System.nanoTime();
-            if (now - idleFramesSince > SECOND_NANOS) {
-                idleFramesSince = now;
-                idleFrames = 0;
-            }
-            if (++idleFrames > settings.idleFramesPerSecond())
-                throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, "too many frames without a request");
-        }
-
-        @Override
-        public void flush() {
-            exchanges.sendWaiting();
-            if (isAvailable(out) && writer.length() > 0) {
-                push(out, new SendBytes(exchanges.takeFrames()));
-                exchanges.sendWaiting(); // new responses must not overtake the waiting ones
-            }
-            if (isOver() && writer.length() == 0) completeStage();
-            else if (!hasBeenPulled(in) && writer.length() < Exchanges.CONGESTED_BYTES) tryPull(in);
-        }
-
-        private boolean isOver() {
-            return ending && exchanges.isEmpty();
-        }
-
-        private void goAway(ErrorCode code, String text, Duration grace) {
-            if (ending) return;
-            ending = true;
-            writer.goAway(newestStream, code, text);
-            scheduleOnce(Timer.END, grace);
-        }
-
-        @Override
-        public void onTimer(Object timer) {
-            switch ((Timer) timer) {
-                case PING, PING_TIMEOUT -> checkAlive(timer == Timer.PING_TIMEOUT);
-                case STALLS -> {
-                    exchanges.countStalled();
-                    flush();
-                }
-                // A socket that is closed in good order would wait for a client that does not read.
-                case END -> {
-                    if (isAvailable(out)) completeStage();
-                    else failStage(new IOException("the client does not read"));
-                }
-            }
-        }
-
-        @Override
-        public void watchForStalls() {
-            if (!isTimerActive(Timer.STALLS))
-                scheduleOnce(Timer.STALLS, settings.patience().dividedBy(2));
-        }
-
-        private void checkAlive(boolean pinged) {
-            if (heard || exchanges.isEmpty()) {
-                scheduleOnce(Timer.PING, settings.pingInterval());
-            } else if (!pinged) {
-                writer.frame(Frame.PING, 0, 0, ByteString.fromArrayUnsafe(new byte[8]));
-                scheduleOnce(
-                        Timer.PING_TIMEOUT,
-                        settings.pingTimeout().isZero() ? settings.pingInterval() : settings.pingTimeout());
-                flush();
-            } else {
-                met(Limit.IDLE);
-                failStage(new IOException("the client does not answer a ping"));
-            }
-            heard = false;
-        }
-
-        /** Any thread. Lets open calls finish within the grace period, and then ends the connection. */
-        @Override
-        public Future<Http.HttpTerminated> terminate(FiniteDuration grace, ExecutionContext unused) {
-            onTerminate.invoke(Duration.ofNanos(Math.max(0, grace.toNanos())));
-            return ended.future();
-        }
-
-        @Override
-        public void postStop() {
-            ended.success(Http.HttpConnectionTerminated$.MODULE$);
-            exchanges.closeAll(materializer());
-            budget.freeAll();
-        }
-
-        @Override
-        public GraphStageLogic stage() {
-            return this;
-        }
-
-        @Override
-        public void met(Limit limit) {
-            settings.limits().met(limit, client);
-        }
+    @Override
+    public void met(Limit limit) {
+        settings.limits().met(limit, client);
     }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
 
 /**
  * What all HTTP/2 connections of a port share.
@@ -27,4 +28,5 @@ public record Http2Settings(
         Duration pingTimeout,
         Duration patience,
         Memory.Share memory,
-        ClientLimits limits) {}
+        ClientLimits limits,
+        Materializer materializer) {}
