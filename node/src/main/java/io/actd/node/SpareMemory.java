@@ -21,10 +21,10 @@ final class SpareMemory {
     /** Time between two collections of a busy member, as a multiple of the time that the first one took. */
     private static final int WORK_PER_PAUSE = 200;
 
-    /** Large values leave hundreds of MiB of garbage each second. Then collections may take a twentieth of the time. */
-    private static final long FLOOD_BYTES = 256 * MIB;
+    /** Large values leave hundreds of MiB of garbage each second. Then collections may take a tenth of the time. */
+    private static final long FLOOD_BYTES = 128 * MIB;
 
-    private static final int WORK_PER_PAUSE_IN_A_FLOOD = 20;
+    private static final int WORK_PER_PAUSE_IN_A_FLOOD = 10;
 
     private static final Duration PERIOD = Duration.ofSeconds(1);
 

@@ -22,7 +22,7 @@ class SpareMemoryTest {
 
     @Test
     void floodOfGarbage_isCollectedSooner() {
-        assertTrue(SpareMemory.isWorthIt(30 * MIB, 300 * MIB, false, 20));
+        assertTrue(SpareMemory.isWorthIt(30 * MIB, 150 * MIB, false, 10));
         assertFalse(SpareMemory.isWorthIt(30 * MIB, 30 * MIB, false, 20));
     }
 

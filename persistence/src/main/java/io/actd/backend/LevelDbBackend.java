@@ -265,7 +265,8 @@ public final class LevelDbBackend implements Backend {
                 // Once in the log, once in a table.
                 requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
                 if (sync && unsyncedBytes > 0) makeTables();
-                db.write(rows, new WriteOptions().sync(sync));
+                if (sync && bytes >= WRITE_BUFFER_BYTES && library == Library.LEVELDB) writeAsTable(rows);
+                else db.write(rows, new WriteOptions().sync(sync));
                 if (removes) hasRemovals = true;
                 if (sync) syncLogNames();
                 else unsyncedBytes += bytes;
@@ -275,6 +276,18 @@ public final class LevelDbBackend implements Backend {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    /**
+     * Makes a batch durable that fills a table by itself. LevelDB deletes its log before the system has written it, so the disk
+     * gets the rows once instead of twice. If no table could be made, the last write fails or syncs that log.
+     */
+    private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch rows) throws IOException {
+        db.write(rows, new WriteOptions().sync(false));
+        makeTables();
+        try (var none = db.createWriteBatch()) {
+            db.write(none, new WriteOptions().sync(true));
+        }
     }
 
     /** LevelDB does not sync the directory when it begins a log file. Without its name, the rows in that file would be lost. */
@@ -332,7 +345,9 @@ public final class LevelDbBackend implements Backend {
     private void mergeAllTables() throws IOException {
         hasRemovals = false;
         try (var ends = db.createWriteBatch()) {
-            db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
+            synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogs
+                db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
+            }
         }
         db.compactRange(BEFORE_ALL_ROWS, BEHIND_ALL_ROWS);
         lastSize = null;

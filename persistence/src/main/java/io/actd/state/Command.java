@@ -9,7 +9,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated command that keeps its decoded form, so that a command proposed here is not parsed again. It drops that form when
+ * A replicated command that keeps its decoded form, so that a small command proposed here is not parsed again. It drops that form when
  * it is applied: the log keeps the bytes for a while, and should not hold each value twice.
  */
 public final class Command implements Payload {
@@ -22,6 +22,9 @@ public final class Command implements Payload {
     /** About what the objects of a small command take. */
     private static final int OBJECTS_BYTES = 512;
 
+    /** Parsing such a command again costs less than the garbage collector needs to move a second copy of it. */
+    private static final int LARGE_BYTES = 8 << 10;
+
     private final byte[] bytes;
     private final long requestId;
     private @Nullable InternalRaftRequest request;
@@ -29,7 +32,7 @@ public final class Command implements Payload {
     private Command(byte[] bytes, InternalRaftRequest request) {
         this.bytes = bytes;
         this.requestId = request.hasHeader() ? request.getHeader().getID() : request.getID();
-        this.request = request;
+        this.request = bytes.length < LARGE_BYTES ? request : null;
     }
 
     /** The header of a command that a member proposes by itself, with all rights (spec A-27). */
@@ -66,7 +69,7 @@ public final class Command implements Payload {
         }
     }
 
-    /** The command of a log entry, which is about to be applied: parsed only if it did not come from here. */
+    /** The command of a log entry, which is about to be applied: parsed only if it is large or did not come from here. */
     static InternalRaftRequest requestOf(Payload payload) {
         if (payload instanceof Command command && command.request != null) {
             var request = command.request;

@@ -5,6 +5,7 @@ import io.actd.environment.Disk.DiskFile;
 import io.actd.environment.Failpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * log; only making the file runs elsewhere.
  */
 final class SegmentSupply {
-    /** A locked, preallocated, empty file under a name that readers skip. */
+    /** Zeros make a small sync faster. For syncs of this size they only double the writes, so the next segment is a sparse file. */
+    private static final long LARGE_SYNC_BYTES = 256 << 10;
+
+    /** A locked file of a segment's length that reads as zeros, under a name that readers skip. */
     record Spare(Path path, DiskFile file) {}
 
     private final Disk disk;
@@ -27,6 +31,7 @@ final class SegmentSupply {
     private final Failpoints failpoints;
     private @Nullable FutureTask<Spare> ready;
     private int taken;
+    private boolean sparse;
 
     SegmentSupply(Disk disk, Path directory, WalOptions options, Failpoints failpoints) {
         this.disk = disk;
@@ -36,14 +41,21 @@ final class SegmentSupply {
         this.failpoints = failpoints;
     }
 
-    /** Starts making the next segment unless that was done already. */
-    void prepare() {
-        if (ready == null) background.execute(begun());
+    /**
+     * Starts making the next segment unless that was done already.
+     *
+     * @param bytesPerSync in the present segment, on average
+     */
+    void prepare(long bytesPerSync) {
+        if (ready != null) return;
+        sparse = bytesPerSync >= LARGE_SYNC_BYTES;
+        background.execute(begun());
     }
 
     private FutureTask<Spare> begun() {
         var path = directory.resolve(taken % 2 + ".tmp");
-        var making = new FutureTask<>(() -> make(path));
+        boolean withoutZeros = sparse;
+        var making = new FutureTask<>(() -> make(path, withoutZeros));
         ready = making;
         return making;
     }
@@ -90,13 +102,14 @@ final class SegmentSupply {
         disk.delete(spare.path());
     }
 
-    private Spare make(Path path) {
+    private Spare make(Path path, boolean withoutZeros) {
         try {
             var file = disk.open(path);
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover may hold anything
-                file.preallocate(segmentBytes);
+                if (withoutZeros) file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
+                else file.preallocate(segmentBytes);
                 file.sync();
             } catch (IOException e) {
                 file.close();

@@ -36,6 +36,11 @@ public final class Wal implements AutoCloseable {
     /** Size from which the last segment is cut. */
     private long segmentBytes;
 
+    /** Bytes written and syncs made since the last segment was begun or opened. */
+    private long writtenBytes;
+
+    private long syncs;
+
     private boolean usable = true;
     /** The part of the log that can be read at this moment. */
     private volatile Extent extent;
@@ -174,7 +179,7 @@ public final class Wal implements AutoCloseable {
             boolean mayCut = !batch.entries().isEmpty() || batch.hardState() != null;
             if (batch.mark() != null) marked(batch.mark(), batch.keepFromIndex());
             if (mayCut && writer.positionBytes() >= segmentBytes) cut();
-            else if (writer.positionBytes() >= segmentBytes / 4) supply.prepare();
+            else if (writer.positionBytes() >= segmentBytes / 4) supply.prepare(bytesPerSync());
             extent = new Extent(segments.all(), writer.positionBytes());
         } catch (IOException e) {
             throw new WalFailed("append to", segments.tail().path(), writer.positionBytes(), e);
@@ -218,6 +223,7 @@ public final class Wal implements AutoCloseable {
         if (!ahead) writeMark(batch.mark());
         writer.flush();
         options.metrics().writeNanos(environment.clock().nanoTime() - start);
+        writtenBytes += writer.positionBytes() - before;
         options.metrics().bytesWritten(writer.positionBytes() - before);
         environment.failpoints().hit(WalFailpoints.AFTER_WRITE);
     }
@@ -229,6 +235,10 @@ public final class Wal implements AutoCloseable {
         writer.mark(mark);
     }
 
+    private long bytesPerSync() {
+        return writtenBytes / Math.max(1, syncs);
+    }
+
     private static boolean owesSync(WalBatch batch) {
         return batch.mustSync() || batch.mark() != null || !batch.entries().isEmpty();
     }
@@ -237,6 +247,7 @@ public final class Wal implements AutoCloseable {
         long start = environment.clock().nanoTime();
         environment.failpoints().hit(WalFailpoints.IN_SYNC);
         segments.tail().file().sync();
+        syncs++;
         options.metrics().fsyncNanos(environment.clock().nanoTime() - start);
         environment.failpoints().hit(WalFailpoints.AFTER_SYNC);
     }
@@ -257,6 +268,8 @@ public final class Wal implements AutoCloseable {
         var spare = supply.take();
         writer.moveTo(spare.file());
         segmentBytes = options.segmentBytes();
+        writtenBytes = 0;
+        syncs = 0;
         writeHead(writer, metadata);
         if (!hardState.equals(HardState.ZERO)) writer.state(hardState);
         writer.flush();

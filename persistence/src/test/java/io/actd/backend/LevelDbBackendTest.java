@@ -195,6 +195,24 @@ final class LevelDbBackendTest {
     }
 
     @Test
+    void largeSyncedBatch_isInATable_whenItsWriteReturns() throws IOException {
+        assumeTrue(library == Library.LEVELDB, "this is about its files");
+        var value = new byte[1 << 20];
+        new Random(1).nextBytes(value);
+        var rows = new WriteBatch();
+        for (int i = 0; i < 5; i++) rows.put(Bucket.KEY, bytes("k" + i), value);
+        var copy = Files.createDirectory(directory.resolve("copy"));
+        try (var backend = open()) {
+            backend.write(rows, true);
+            for (var file : directory.resolve("db").toFile().listFiles((parent, name) -> !name.endsWith(".log")))
+                Files.copy(file.toPath(), copy.resolve(file.getName()));
+        }
+        try (var withoutLogs = LevelDbBackend.open(copy, Clock.system(), new SystemDisk())) {
+            for (int i = 0; i < 5; i++) assertArrayEquals(value, withoutLogs.get(Bucket.KEY, bytes("k" + i)));
+        }
+    }
+
+    @Test
     void buckets_areSeparate() {
         var backend = open();
         for (var bucket : Bucket.values()) put(backend, bucket, "a", bucket.name());

@@ -314,6 +314,24 @@ class WalTest {
     }
 
     @Test
+    void largeSyncs_getSegmentsWithoutWrittenZeros_smallOnesDoNot() {
+        var options = WalOptions.DEFAULTS.withSegmentBytes(2 << 20);
+        var zeroed = new ArrayList<Path>();
+        var wal = fixture.create(options);
+        fixture.disk.onEveryOperation((operation, path) -> {
+            if (operation == Operation.PREALLOCATE) zeroed.add(path);
+        });
+        for (int i = 1; i <= 5; i++) wal.append(batch(null, entry(1, i, 1 << 20)));
+        assertEquals(3, wal.extent().segments().size());
+        assertEquals(List.of(), zeroed);
+        for (int i = 6; i <= 200; i++) wal.append(batch(null, entry(1, i, 10_000)));
+        assertEquals(1, zeroed.size());
+
+        fixture.disk.crash(new SplittableRandom(1));
+        assertEquals(200, fixture.reopened(options).entries().size());
+    }
+
+    @Test
     void firstSegmentIsShort_laterOnesAreNot() {
         int some = 3_000_000;
         try (var wal = fixture.create(WalOptions.DEFAULTS)) {
