@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -280,23 +281,27 @@ public final class LevelDbBackend implements Backend {
 
     /**
      * Makes a batch durable that fills a table by itself. LevelDB deletes its log before the system has written it, so the disk
-     * gets the rows once instead of twice. If no table could be made, the last write fails or syncs that log.
+     * gets the rows once instead of twice. Only the deleted log shows that the table was made.
      */
     private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch rows) throws IOException {
         db.write(rows, new WriteOptions().sync(false));
+        var unsynced = logs();
         makeTables();
-        try (var none = db.createWriteBatch()) {
-            db.write(none, new WriteOptions().sync(true));
-        }
+        if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot make a table in " + directory);
     }
 
     /** LevelDB does not sync the directory when it begins a log file. Without its name, the rows in that file would be lost. */
     private void syncLogNames() throws IOException {
-        var logs = directory.list((parent, name) -> name.endsWith(LevelDbLogs.SUFFIX));
-        if (logs == null) throw new IOException("cannot list " + directory);
-        if (syncedLogs.containsAll(List.of(logs))) return;
+        var logs = logs();
+        if (syncedLogs.containsAll(logs)) return;
         disk.syncDirectory(directory.toPath());
-        syncedLogs = List.of(logs);
+        syncedLogs = logs;
+    }
+
+    private List<String> logs() throws IOException {
+        var names = directory.list((parent, name) -> name.endsWith(LevelDbLogs.SUFFIX));
+        if (names == null) throw new IOException("cannot list " + directory);
+        return List.of(names);
     }
 
     /**

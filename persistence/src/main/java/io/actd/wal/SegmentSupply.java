@@ -21,6 +21,9 @@ final class SegmentSupply {
     /** Zeros make a small sync faster. For syncs of this size they only double the writes, so the next segment is a sparse file. */
     private static final long LARGE_SYNC_BYTES = 256 << 10;
 
+    /** A sparse file reserves no space, so the disk must have this much free. */
+    private static final long PLENTY_BYTES = 1L << 30;
+
     /** A locked file of a segment's length that reads as zeros, under a name that readers skip. */
     record Spare(Path path, DiskFile file) {}
 
@@ -108,7 +111,8 @@ final class SegmentSupply {
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover may hold anything
-                if (withoutZeros) file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
+                if (withoutZeros && disk.usableBytes(directory) >= PLENTY_BYTES)
+                    file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
                 else file.preallocate(segmentBytes);
                 file.sync();
             } catch (IOException e) {

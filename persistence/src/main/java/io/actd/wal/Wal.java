@@ -235,8 +235,9 @@ public final class Wal implements AutoCloseable {
         writer.mark(mark);
     }
 
+    /** 0 if too little was written to tell. */
     private long bytesPerSync() {
-        return writtenBytes / Math.max(1, syncs);
+        return writtenBytes < segmentBytes / 8 ? 0 : writtenBytes / Math.max(1, syncs);
     }
 
     private static boolean owesSync(WalBatch batch) {

@@ -332,6 +332,17 @@ class WalTest {
     }
 
     @Test
+    void largeSyncs_onADiskWithLittleSpace_stillReserveTheNextSegment() {
+        fixture.disk.limitTo(100 << 20);
+        try (var wal = fixture.create(WalOptions.DEFAULTS.withSegmentBytes(2 << 20))) {
+            var operations = new ArrayList<Operation>();
+            fixture.disk.onEveryOperation((operation, path) -> operations.add(operation));
+            wal.append(batch(null, entry(1, 1, 1 << 20)));
+            assertTrue(operations.contains(Operation.PREALLOCATE));
+        }
+    }
+
+    @Test
     void firstSegmentIsShort_laterOnesAreNot() {
         int some = 3_000_000;
         try (var wal = fixture.create(WalOptions.DEFAULTS)) {

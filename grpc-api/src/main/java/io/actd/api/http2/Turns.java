@@ -55,7 +55,7 @@ final class Turns {
                 Source.fromGraph(new Stage()).run(materializer);
                 return; // the stage ends this turn
             }
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             onFailure.accept(e);
             throw e;
         }

@@ -1,8 +1,18 @@
 package io.actd.e2e.story;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.e2e.client.Await;
+import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.cluster.Cluster;
 import io.actd.e2e.cluster.Member;
 import io.actd.e2e.load.Load;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -11,6 +21,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 @Isolated
 class PowerLostAloneIT {
+    private static final String FILLING = "v".repeat(128 << 10);
+
     @RegisterExtension
     final Cluster cluster = new Cluster();
 
@@ -25,5 +37,43 @@ class PowerLostAloneIT {
             member.restart();
         }
         load.awaitWrites(200);
+    }
+
+    // Large values take other ways to the disk: sparse segments of the log, and batches that become tables at once.
+    @Test
+    void onlyMember_losesPowerAmidLargeValues_andNoneThatWasAcknowledged() {
+        Member member = cluster.onDisksThatForget().start(1).leader();
+        Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+        for (int round = 1; round <= 3; round++) {
+            int wanted = acknowledged.size() + 1200;
+            try (EtcdClient client = member.connect();
+                    ExecutorService writers = Executors.newCachedThreadPool()) {
+                for (int writer = 0; writer < 100; writer++) {
+                    String prefix = round + "/" + writer + "/";
+                    writers.execute(() -> putUntilItFails(client, prefix, acknowledged));
+                }
+                Await.until(wanted + " puts", Duration.ofMinutes(2), () -> acknowledged.size() >= wanted);
+                member.losePower();
+            }
+            member.restart();
+        }
+        try (EtcdClient client = member.connect()) {
+            for (String key : acknowledged) {
+                var values = client.get(key).getKvsList().stream()
+                        .map(pair -> pair.getValue().toStringUtf8());
+                assertEquals(1, values.filter((key + FILLING)::equals).count(), key);
+            }
+        }
+    }
+
+    private static void putUntilItFails(EtcdClient client, String prefix, Queue<String> acknowledged) {
+        try {
+            for (int n = 0; ; n++) {
+                client.put(prefix + n, prefix + n + FILLING);
+                acknowledged.add(prefix + n);
+            }
+        } catch (StatusRuntimeException powerLost) {
+            // this put may be lost
+        }
     }
 }
