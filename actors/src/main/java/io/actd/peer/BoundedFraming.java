@@ -2,8 +2,6 @@ package io.actd.peer;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.pekko.remote.artery.EnvelopeBuffer;
@@ -19,8 +17,6 @@ import org.apache.pekko.stream.stage.InHandler;
 import org.apache.pekko.stream.stage.OutHandler;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Cuts the bytes of a connection to the peer port into Artery's frames, with bounded memory. A connection begins with a greeting of
@@ -36,7 +32,6 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
 
     private static final int SHORT_FRAME_BYTES = 16 << 10;
     private static final int GREETING_BYTES = 4;
-    private static final Logger log = LoggerFactory.getLogger(BoundedFraming.class);
 
     private final Inlet<ByteString> in = Inlet.create("BoundedFraming.in");
     private final Outlet<EnvelopeBuffer> out = Outlet.create("BoundedFraming.out");
@@ -45,24 +40,10 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
 
     // Artery runs the same stage for all connections of a port.
     private final AtomicLong refused = new AtomicLong();
-    private final Awaited silent = new Awaited(MOST_SILENT_CONNECTIONS, "too many connections are silent");
-    private final Awaited longFrames = new Awaited(MOST_LONG_FRAMES, "too many frames are incomplete");
-
-    /** The connections that the member waits for, oldest first, each as the callback that ends it. */
-    private record Awaited(int most, String complaint, SequencedSet<AsyncCallback<String>> connections) {
-        Awaited(int most, String complaint) {
-            this(most, complaint, new LinkedHashSet<>());
-        }
-
-        synchronized void add(AsyncCallback<String> end) {
-            connections.add(end);
-            if (connections.size() > most) connections.removeFirst().invoke(complaint);
-        }
-
-        synchronized void remove(AsyncCallback<String> end) {
-            connections.remove(end);
-        }
-    }
+    private final Crowd<Runnable> silent =
+            new Crowd<>(MOST_SILENT_CONNECTIONS, "too many connections are silent", Runnable::run);
+    private final Crowd<Runnable> longFrames =
+            new Crowd<>(MOST_LONG_FRAMES, "too many frames are incomplete", Runnable::run);
 
     protected BoundedFraming(Predicate<ByteString> isGreeting) {
         this.isGreeting = isGreeting;
@@ -81,7 +62,8 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
     private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
         private static final int UNKNOWN = -1;
 
-        private final AsyncCallback<String> end = createAsyncCallback(this::refuse);
+        private final AsyncCallback<Exception> fail = createAsyncCallback(this::failStage);
+        private final Runnable end = () -> fail.invoke(new Framing.FramingException("too many connections"));
         private ByteString unread = ByteString.emptyByteString();
         private int mostFrameBytes;
         private int channel = UNKNOWN;
@@ -160,14 +142,8 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
             longFrames.remove(end);
         }
 
-        /** Logs ever more rarely, so that a stranger can not fill the log. */
         private void refuse(String why) {
-            long count = refused.incrementAndGet();
-            if (Long.bitCount(count) == 1)
-                log.atWarn()
-                        .addKeyValue("reason", why)
-                        .addKeyValue("count", count)
-                        .log("a connection to the peer port was ended");
+            Crowd.complain(refused, why);
             failStage(new Framing.FramingException(why));
         }
 

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Listens for messages that Artery could not deliver. Counts them and hands them back to the {@link PeerListener};
+ * Listens for messages that a {@link Link} or Artery could not deliver. Counts them and hands them back to the {@link PeerListener};
  * reports their peer as lost at most every 200 ms. Messages that were already in a socket are lost unnoticed.
  */
 final class LossWatch extends AbstractMatchingBehavior<DeadLetter> {

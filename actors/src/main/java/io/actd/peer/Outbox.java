@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Counts the bytes that Artery holds for one member on one connection. Thread-safe.
+ * Counts the bytes that wait for one member on one channel. Thread-safe.
  *
  * <p>Packets leave in the order in which they were posted. So when a packet goes to the socket, all packets before it
  * are gone too, sent or dropped. That way packets that Artery drops silently do not count for ever.
@@ -20,13 +20,13 @@ final class Outbox {
      */
     private static final long SMALL_BYTES = 4 << 10;
 
-    private final ActorRef<Posted> inbox;
+    private final ActorRef<Posted> channel;
     private final Memory.Share memory;
     private final AtomicLong postedBytes = new AtomicLong();
     private final AtomicLong goneBytes = new AtomicLong();
 
-    Outbox(ActorRef<Posted> inbox, Memory.Share memory) {
-        this.inbox = inbox;
+    Outbox(ActorRef<Posted> channel, Memory.Share memory) {
+        this.channel = channel;
         this.memory = memory;
     }
 
@@ -38,7 +38,7 @@ final class Outbox {
 
     void post(Packet packet) {
         memory.take(packet.bytes());
-        inbox.tell(new Posted(packet, this, postedBytes.addAndGet(packet.bytes())));
+        channel.tell(new Posted(packet, this, postedBytes.addAndGet(packet.bytes())));
     }
 
     /** Nothing more is sent through this outbox: its memory is free again. */
@@ -56,7 +56,7 @@ final class Outbox {
      *
      * @param endBytes bytes posted to this outbox so far, this packet included
      */
-    record Posted(Packet packet, Outbox outbox, long endBytes) {
+    record Posted(Packet packet, Outbox outbox, long endBytes) implements Link.Command {
         /** Called when the packet goes to the socket. */
         Packet leaves() {
             outbox.leftUpTo(endBytes);

@@ -17,7 +17,7 @@ public final class PeerConfig {
      * The settings to put before all others: {@code PeerConfig.of(…).withFallback(ConfigFactory.load())}. All members'
      * systems must have the same name.
      *
-     * @param listen peer URL to bind; the host may be {@code 0.0.0.0}, the port 0 in tests
+     * @param listen URL that Artery binds: {@link PeerPort#arteryUrl}, or a peer URL in tests without links
      * @param advertised the peer URLs that the other members know. A member with data takes them from the membership,
      *     not from its flags. One of them becomes the address of the actor system; all members choose the same
      * @throws IllegalArgumentException if a URL is malformed, if none can be advertised, or if only one of the two is

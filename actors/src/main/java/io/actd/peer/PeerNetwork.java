@@ -2,7 +2,7 @@ package io.actd.peer;
 
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Opens the {@link PeerTransport} of a member: over Artery, within one JVM for tests, or simulated. */
+/** Opens the {@link PeerTransport} of a member: over TCP, within one JVM for tests, or simulated. */
 @FunctionalInterface
 public interface PeerNetwork {
     /**

@@ -47,6 +47,10 @@ record PeerUrl(boolean tls, String host, int port) {
         }
     }
 
+    String authority() {
+        return host + ":" + port;
+    }
+
     Address address(String system) {
         return new Address("pekko", system, host, port);
     }

@@ -1,17 +1,17 @@
 /**
  * The network between members. {@link io.actd.peer.PeerTransport} sends a {@link io.actd.peer.PeerMessage}, and
  * {@link io.actd.peer.PeerListener} receives it. {@link io.actd.peer.PeerNetwork} connects the two; real processes use
- * Artery.
+ * TCP.
  *
  * <pre>
  *   RaftNode, SnapshotSender, …                                        RaftNode, SnapshotReceiver, …
  *        │ PeerMessage                                                        ▲ PeerMessage
- *   ArteryTransport ── Envelopes: cut long messages                      PeerListener
+ *   TcpTransport ── Envelopes: cut long messages                         PeerListener
  *        │ Packet                                                             │
- *        │                         ordinary connection                        │
- *        ├── Layout ─────────────────────────────────────── Reading ──▶ /user/peers      PeerInbox
- *        └── Layout ─────────────────────────────────────── Reading ──▶ /user/snapshots  PeerInbox
- *                                  large-message connection                   refuses foreign and damaged packets,
+ *        │                          plain connection                          │
+ *        ├── Link ── Layout ────────────────── PeerPort ─── Reading ──▶ /user/peers      PeerInbox
+ *        └── Layout ────────────────────────── PeerPort ─── Reading ──▶ /user/snapshots  PeerInbox
+ *                        Artery's large-message connection                    refuses foreign and damaged packets,
  *                                                                             joins pieces
  *   LossWatch ◀── dead letters: counted, and reported as lost
  *   ClusterView ◀── Pekko Cluster: which members are reachable, a hint

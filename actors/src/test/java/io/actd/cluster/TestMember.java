@@ -28,9 +28,9 @@ import io.actd.member.MemberApi;
 import io.actd.member.MemberConfig;
 import io.actd.member.MemberParts;
 import io.actd.member.Storage;
-import io.actd.peer.ArteryNetwork;
 import io.actd.peer.PeerNetwork;
 import io.actd.peer.ReleaseLoader;
+import io.actd.peer.TcpNetwork;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.HashKVRequest;
@@ -106,7 +106,7 @@ final class TestMember {
     TestMember(MemberConfig config, Config systemConfig) {
         this.id = config.self().getID();
         this.config = config;
-        this.network = new ArteryNetwork(work, environment());
+        this.network = new TcpNetwork(work, environment());
         this.systemConfig = systemConfig;
     }
 

@@ -7,6 +7,8 @@ import io.actd.environment.Failpoints;
 import io.actd.environment.Memory;
 import io.actd.environment.Memory.Holder;
 import io.actd.environment.SystemDisk;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.DeadLetter;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -30,6 +34,9 @@ import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 
 /** An actor system with its own port and nothing but the network between members. It records what it receives. */
@@ -66,7 +73,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
     final ActorSystem<DeadLetter> system;
     final PeerTransport transport;
     private final PeerIdentity self;
-    private final ArteryNetwork network;
+    private final TcpNetwork network;
     private final String url;
     private volatile Consumer<PeerMessage> before = message -> {};
 
@@ -75,13 +82,25 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     private ArteryMember(long clusterId, long memberId, String url, String settings, boolean late) {
+        this(clusterId, memberId, url, url, settings, late, null);
+    }
+
+    private ArteryMember(
+            long clusterId,
+            long memberId,
+            String listen,
+            String url,
+            String settings,
+            boolean late,
+            @Nullable SSLEngineProvider tls) {
         self = new PeerIdentity(clusterId, memberId);
-        network = new ArteryNetwork(this, environment);
+        network = new TcpNetwork(this, environment);
         var opened = new CompletableFuture<PeerTransport>();
         var config = ConfigFactory.parseString(settings)
                 .withFallback(ConfigFactory.parseString(HASTE))
-                .withFallback(PeerConfig.of(url, List.of(url)))
+                .withFallback(PeerConfig.of(listen, List.of(url)))
                 .withFallback(ConfigFactory.load());
+        var setup = ActorSystemSetup.create(BootstrapSetup.create(config));
         system = ActorSystem.create(
                 Behaviors.setup(context -> {
                     if (late) return whenCalledInVain(context, () -> opened.complete(open(context)));
@@ -89,7 +108,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
                     return Behaviors.empty();
                 }),
                 "actd",
-                config);
+                tls == null ? setup : setup.withSetup(SSLEngineProviderSetup.create(any -> tls)));
         system.systemActorOf(
                 QuarantineWatch.create(() -> quarantined.complete(null)), QuarantineWatch.NAME, Props.empty());
         transport = opened.join();
@@ -100,6 +119,33 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
     /** Starts a member on a free port. */
     static ArteryMember start(long memberId) {
         return new ArteryMember(Samples.CLUSTER, memberId, "http://127.0.0.1:0");
+    }
+
+    /**
+     * Starts a member with a {@link PeerPort}. Its Artery can not send {@link #awaitLinkTo long messages}, so only a link carries them.
+     *
+     * @param advertisedPort leads to {@code port}
+     */
+    static ArteryMember startWithPort(long memberId, int port, int advertisedPort, @Nullable SSLEngineProvider tls)
+            throws IOException {
+        var url = (tls == null ? "http" : "https") + "://127.0.0.1:" + advertisedPort;
+        var settings = "pekko.remote.artery.advanced.maximum-frame-size = 32 KiB";
+        var member =
+                new ArteryMember(Samples.CLUSTER, memberId, PeerPort.arteryUrl(tls != null), url, settings, false, tls);
+        member.network.port(member.system).listen(new InetSocketAddress("127.0.0.1", port));
+        return member;
+    }
+
+    /** Waits until a long message has reached the other member, and empties that member's inbox. */
+    void awaitLinkTo(ArteryMember other) throws InterruptedException {
+        var probe = Samples.hugeAppend(other.self.memberId(), 64 << 10);
+        await(() -> {
+            transport.send(probe);
+            return other.inbox.contains(probe);
+        });
+        var last = Samples.heartbeat(self.memberId(), other.self.memberId(), 4711);
+        transport.send(last);
+        while (!other.receive().equals(last)) continue;
     }
 
     /** Starts a member that queues no more than so many messages for a peer, on either channel. */

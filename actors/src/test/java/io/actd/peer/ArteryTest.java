@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two members with real sockets. */
+/** Two members with real sockets and no {@link PeerPort}, so that Artery carries all messages. */
 class ArteryTest {
     private ArteryMember one = ArteryMember.start(1);
     private ArteryMember two = ArteryMember.start(2);

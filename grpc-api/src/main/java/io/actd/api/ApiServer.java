@@ -24,8 +24,6 @@ import io.actd.api.service.KvService;
 import io.actd.api.service.LeaseService;
 import io.actd.api.service.MaintenanceService;
 import io.actd.api.service.Proposer;
-import io.actd.api.socket.Acceptor;
-import io.actd.api.socket.Poller;
 import io.actd.api.stream.Streams;
 import io.actd.environment.Memory;
 import io.actd.member.MemberApi;
@@ -33,6 +31,7 @@ import io.actd.protocol.api.Rpc;
 import io.actd.protocol.election.Elections;
 import io.actd.protocol.health.HealthOuterClass;
 import io.actd.protocol.lock.Locks;
+import io.actd.socket.Acceptor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -67,7 +66,6 @@ public final class ApiServer {
         private final ServerSettings settings;
         private final CallChain chain;
         private final Materializer materializer;
-        private final Poller poller;
         private final ApiConfig config;
         private final Duration patience;
         private final Memory memory;
@@ -81,7 +79,6 @@ public final class ApiServer {
             this.settings = HttpSettings.of(system, config);
             this.config = config;
             this.memory = member.memory();
-            this.poller = new Poller(system.classicSystem());
             this.materializer = SystemMaterializer.get(system).materializer();
             this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
             var access = new Access(member, config.login());
@@ -130,7 +127,12 @@ public final class ApiServer {
             var connections = new ClientPort(system.classicSystem(), settings, http2, context, waiting);
             try {
                 var address = new InetSocketAddress(networkInterface, port);
-                var binding = new Acceptor(system.classicSystem(), poller, address, settings, connections::serve);
+                var binding = new Acceptor(
+                        system.classicSystem(),
+                        address,
+                        settings.maxConnections(),
+                        settings.backlog(),
+                        connections::serve);
                 return CompletableFuture.completedFuture(new ApiServer(binding, connections, chain));
             } catch (IOException e) {
                 return CompletableFuture.failedFuture(e);

@@ -146,8 +146,6 @@ class StartIT {
         List<String> listen = new ArrayList<>();
         List<String> advertised = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            // Artery binds the listen URL that sorts first, unless the advertised
-            // URL is written exactly like one of them.
             int peer = configs.get(i).peerPort();
             int further = Ports.free(1)[0];
             listen.add("http://127.0.0.1:" + peer + ",http://127.0.0.1:" + further);

@@ -1,6 +1,6 @@
 package io.actd.api.http1;
 
-import io.actd.api.socket.Connection;
+import io.actd.socket.Connection;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.actd.api.http2;
 
-import io.actd.api.socket.Connection;
+import io.actd.socket.Connection;
 import org.apache.pekko.http.impl.engine.server.ServerTerminator;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;

@@ -27,10 +27,11 @@ import io.actd.node.dispatch.Workers;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
-import io.actd.peer.ArteryNetwork;
-import io.actd.peer.PeerNetwork;
 import io.actd.peer.QuarantineWatch;
+import io.actd.peer.TcpNetwork;
 import io.actd.wal.WalMetadata;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ public final class Node {
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
     private final NodeMetrics metrics;
+    private final TcpNetwork network;
     private final ActorSystem<Object> system;
 
     private final Listeners listeners;
@@ -84,6 +86,7 @@ public final class Node {
         this.program = program;
         this.environment = new Environment(clock, new SystemDisk(), random, failpoints, Memory.ofProcess());
         this.metrics = new NodeMetrics(config);
+        this.network = new TcpNetwork(metrics.peers(), environment);
         security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
         this.system = ActorSystem.create(Guardian.create(this::member), Parts.SYSTEM_NAME, setup(config, security));
         this.listeners = new Listeners(system, config, metrics, security);
@@ -118,12 +121,19 @@ public final class Node {
 
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
         var storage = Storage.DEFAULT.withEngine(Engine.of(config.history().backend()));
-        var parts = new MemberParts(environment, storage, network(), metrics.member());
+        var parts = new MemberParts(environment, storage, program.network(network), metrics.member());
         return Member.create(memberConfig, parts, opened::complete, ready);
     }
 
-    private PeerNetwork network() {
-        return program.network(new ArteryNetwork(metrics.peers(), environment));
+    private void openPeerPorts() throws StartException {
+        var port = network.port(system);
+        for (var url : config.places().peers().stream().distinct().toList()) {
+            try {
+                port.listen(new InetSocketAddress(url.host(), url.portNumber()));
+            } catch (IOException e) {
+                throw new StartException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
+            }
+        }
     }
 
     /** Null until it serves. */
@@ -188,7 +198,7 @@ public final class Node {
         var cluster = owner.isPresent() ? null : initialCluster(config);
         var node = new Node(config, security, failpoints, program);
         try {
-            PeerListeners.openOthers(node.system, config.places());
+            node.openPeerPorts();
             node.listeners.openMetrics(node::obstacle);
             var identity = cluster == null
                     ? Identity.restarted(

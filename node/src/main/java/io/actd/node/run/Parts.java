@@ -9,6 +9,7 @@ import io.actd.node.config.Identity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.peer.PeerConfig;
+import io.actd.peer.PeerPort;
 import io.actd.protocol.ServerVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class Parts {
      *     again
      */
     static Config system(NodeConfig config, Config overrides, ClassLoader classes) {
-        var listen = PeerListeners.bound(config.places()).text();
+        var listen = PeerPort.arteryUrl(config.places().peers().getFirst().secure());
         var advertised = StartLog.texts(config.places().advertisedPeers());
         return overrides
                 .withFallback(PeerConfig.of(listen, advertised))

@@ -4,25 +4,30 @@ import io.actd.environment.Memory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 
 /**
- * Sends messages to the {@link PeerInbox}es of other members by Artery. It takes their addresses from the applied
+ * Sends messages to the {@link PeerInbox}es of other members, by {@link Link}s and by Artery. It takes their addresses from the applied
  * membership, and from members that joined later and introduce themselves. So it works whether or not Pekko's cluster
  * has formed.
  *
- * <p>Messages that wait for a peer are bounded in bytes by its {@link Outbox}, and in number by Artery's queue. A
+ * <p>Messages that wait for a peer are bounded in bytes by its {@link Outbox}, and in number by the link's queue or Artery's. A
  * message beyond these bounds is dropped, and {@link LossWatch} notices that.
  */
-final class ArteryTransport implements PeerTransport {
+final class TcpTransport implements PeerTransport {
     /** Once so many peers are known, members that introduce themselves are ignored. */
     private static final int MOST_PEERS = 64;
 
-    private record Doors(Outbox peers, Outbox snapshots) {
+    private static final AtomicLong LINKS = new AtomicLong();
+
+    private record Doors(ActorRef<Link.Command> link, Outbox peers, Outbox snapshots) {
         void close() {
+            link.tell(Link.Order.CLOSE);
             peers.close();
             snapshots.close();
         }
@@ -30,6 +35,7 @@ final class ArteryTransport implements PeerTransport {
 
     private final PeerIdentity self;
     private final ActorSystem<?> system;
+    private final PeerListener listener;
     private final Address ownAddress;
     private final ActorRefResolver resolver;
     private final ActorRef<ClusterView.Command> clusterView;
@@ -42,15 +48,17 @@ final class ArteryTransport implements PeerTransport {
     /** Outboxes by member id. Replaced as a whole, with the lock on {@code this} held. */
     private volatile Map<Long, Doors> doors = Map.of();
 
-    ArteryTransport(
+    TcpTransport(
             PeerIdentity self,
             ActorSystem<?> system,
+            PeerListener listener,
             ActorRef<ClusterView.Command> clusterView,
             Memory.Share memory,
             PeerMetrics metrics,
             Complaints complaints) {
         this.self = self;
         this.system = system;
+        this.listener = listener;
         this.ownAddress = system.address();
         this.resolver = ActorRefResolver.get(system);
         this.clusterView = clusterView;
@@ -71,7 +79,7 @@ final class ArteryTransport implements PeerTransport {
             }
             var address = url.get().address(system.name());
             if (member.memberId() != self.memberId()) {
-                if (!isFormerSelf(address)) known.put(member.memberId(), doors(address));
+                if (!isFormerSelf(address)) known.put(member.memberId(), doors(url.get()));
             } else if (!address.equals(ownAddress)) {
                 complain(member, "do not lead to this process, whose address is " + ownAddress);
             }
@@ -92,7 +100,7 @@ final class ArteryTransport implements PeerTransport {
         var address = url.get().address(system.name());
         if (isFormerSelf(address)) return;
         var known = new HashMap<>(doors);
-        known.put(stranger.memberId(), doors(address));
+        known.put(stranger.memberId(), doors(url.get()));
         doors = known;
     }
 
@@ -110,13 +118,18 @@ final class ArteryTransport implements PeerTransport {
                 "peer URLs " + member.peerUrls() + " of member " + Long.toHexString(member.memberId()) + " " + text);
     }
 
-    private Doors doors(Address address) {
-        return byAddress.computeIfAbsent(
-                address, to -> new Doors(outbox(to, ArteryNetwork.PEERS), outbox(to, ArteryNetwork.SNAPSHOTS)));
+    /** A link is a system actor, so that it outlives the member's actors and sends their last words. */
+    private Doors doors(PeerUrl url) {
+        return byAddress.computeIfAbsent(url.address(system.name()), to -> {
+            var behavior = Link.create(url, inbox(to, TcpNetwork.PEERS), listener);
+            var link = system.systemActorOf(behavior, "link-" + LINKS.incrementAndGet(), Props.empty());
+            return new Doors(
+                    link, new Outbox(link.narrow(), memory), new Outbox(inbox(to, TcpNetwork.SNAPSHOTS), memory));
+        });
     }
 
-    private Outbox outbox(Address address, String inbox) {
-        return new Outbox(resolver.resolveActorRef(address + "/user/" + inbox), memory);
+    private ActorRef<Outbox.Posted> inbox(Address address, String name) {
+        return resolver.resolveActorRef(address + "/user/" + name);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.actd.api.socket;
+package io.actd.socket;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,19 +39,15 @@ public final class Acceptor {
      * @param server takes each connection, in the poller's task
      */
     public Acceptor(
-            ActorSystem system,
-            Poller poller,
-            InetSocketAddress wanted,
-            ServerSettings settings,
-            Consumer<Connection> server)
+            ActorSystem system, InetSocketAddress wanted, int mostConnections, int backlog, Consumer<Connection> server)
             throws IOException {
         this.system = system;
-        this.poller = poller;
+        this.poller = Poller.of(system);
         this.server = server;
-        this.room = settings.maxConnections();
+        this.room = mostConnections;
         this.channel = ServerSocketChannel.open();
         try {
-            channel.socket().bind(wanted, settings.backlog());
+            channel.socket().bind(wanted, backlog);
             this.address = (InetSocketAddress) channel.getLocalAddress();
             this.key = poller.register(channel, ready -> accept());
         } catch (IOException e) {
@@ -85,7 +80,7 @@ public final class Acceptor {
 
     private void serve(SocketChannel accepted) {
         try {
-            var connection = new Connection(accepted, poller);
+            var connection = new Connection(accepted, (InetSocketAddress) accepted.getRemoteAddress(), poller);
             room--;
             connection.closed().whenComplete((done, failure) -> onClosed());
             server.accept(connection);

@@ -1,4 +1,4 @@
-package io.actd.api.socket;
+package io.actd.socket;
 
 import java.util.function.Consumer;
 import org.apache.pekko.stream.Attributes;

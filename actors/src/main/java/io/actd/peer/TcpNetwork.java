@@ -4,24 +4,35 @@ import io.actd.environment.Environment;
 import io.actd.environment.Memory.Holder;
 import io.actd.supervision.Supervised;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The network between real processes. Messages travel by Artery over TCP; a Pekko cluster shows operators which members
+ * The network between real processes. Messages travel by {@link Link}s and by Artery; a Pekko cluster shows operators which members
  * are reachable. The actor system must be configured by {@link PeerConfig}.
  */
-public final class ArteryNetwork implements PeerNetwork {
+public final class TcpNetwork implements PeerNetwork {
     static final String PEERS = "peers";
     static final String SNAPSHOTS = "snapshots";
 
     private final PeerMetrics metrics;
     private final Environment environment;
     private volatile ClusterSight sight = ClusterSight.NONE;
+    private volatile @Nullable ActorRef<Packet> inbox;
 
-    public ArteryNetwork(PeerMetrics metrics, Environment environment) {
+    public TcpNetwork(PeerMetrics metrics, Environment environment) {
         this.metrics = metrics;
         this.environment = environment;
+    }
+
+    /** The port for the connections of other members. It drops their packets until the network is {@link #open}. */
+    public PeerPort port(ActorSystem<?> system) {
+        return new PeerPort(system.classicSystem(), packet -> {
+            var to = inbox;
+            if (to != null) to.tell(packet);
+        });
     }
 
     @Override
@@ -30,13 +41,14 @@ public final class ArteryNetwork implements PeerNetwork {
         if (!path.equals("/user")) throw new IllegalArgumentException("peers look below /user, not " + path);
         var system = guardian.getSystem();
         var clock = environment.clock();
-        resumed(guardian, PeerInbox.create(self, listener, metrics, clock), PEERS);
+        inbox = resumed(guardian, PeerInbox.create(self, listener, metrics, clock), PEERS);
         resumed(guardian, PeerInbox.create(self, listener, metrics, clock), SNAPSHOTS);
         resumed(guardian, LossWatch.create(listener, metrics, clock), "loss-watch");
         var clusterView =
                 resumed(guardian, ClusterView.create(seen -> sight = seen, listener, metrics), "cluster-view");
         var memory = environment.memory().of(Holder.PEERS);
-        return new ArteryTransport(self, system, clusterView, memory, metrics, new Complaints(system.log(), clock));
+        return new TcpTransport(
+                self, system, listener, clusterView, memory, metrics, new Complaints(system.log(), clock));
     }
 
     private <T> ActorRef<T> resumed(ActorContext<?> guardian, Behavior<T> behavior, String name) {

@@ -1,4 +1,4 @@
-package io.actd.api.socket;
+package io.actd.socket;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +24,15 @@ import org.slf4j.LoggerFactory;
  * Waits until sockets are ready, and tells their handlers. Each wait is a task of Pekko's selector dispatcher. It lives as long as
  * the actor system. Thread-safe.
  */
-public final class Poller {
+final class Poller implements Extension {
     private static final Logger log = LoggerFactory.getLogger(Poller.class);
+
+    private static final AbstractExtensionId<Poller> ID = new AbstractExtensionId<>() {
+        @Override
+        public Poller createExtension(ExtendedActorSystem system) {
+            return new Poller(system);
+        }
+    };
 
     /** Runs in the poller's task, so it must not block. */
     interface Handler {
@@ -36,8 +46,16 @@ public final class Poller {
     private volatile boolean polling;
     private volatile boolean ended;
 
-    /** @throws UncheckedIOException if the process may open no more files */
-    public Poller(ActorSystem system) {
+    /**
+     * The only poller of that system. So the thread that has sent a message to a peer also waits for the answer.
+     *
+     * @throws UncheckedIOException if the process may open no more files
+     */
+    static Poller of(ActorSystem system) {
+        return ID.get(system);
+    }
+
+    private Poller(ActorSystem system) {
         try {
             this.selector = Selector.open();
         } catch (IOException e) {
@@ -65,7 +83,7 @@ public final class Poller {
                 waiting.run();
             }
         } catch (IOException | RuntimeException e) {
-            if (!ended) log.error("waiting for the sockets of clients failed", e);
+            if (!ended) log.error("waiting for sockets failed", e);
         }
         polling = false;
         if (!ended) dispatcher.execute(this::poll);

@@ -1,4 +1,4 @@
-package io.actd.api.socket;
+package io.actd.socket;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,13 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** An accepted socket. It reads only on demand, and holds no bytes of its own. Thread-safe. */
+/** A TCP connection. It reads only on demand, and holds no bytes of its own. Thread-safe. */
 public final class Connection {
     /** Holds bytes only during one read or write. */
     private static final ThreadLocal<ByteBuffer> BUFFER =
@@ -34,16 +35,39 @@ public final class Connection {
     private @Nullable Consumer<ByteString> reader;
 
     private volatile Runnable writer = () -> {};
-    private volatile long movedNanos = System.nanoTime();
+    private volatile long readNanos = System.nanoTime();
+    private volatile long movedNanos = readNanos;
     private volatile @Nullable Cancellable idleTimer;
 
-    Connection(SocketChannel channel, Poller poller) throws IOException {
+    Connection(SocketChannel channel, InetSocketAddress client, Poller poller) throws IOException {
         this.channel = channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        this.client = (InetSocketAddress) channel.getRemoteAddress();
+        this.client = client;
         this.poller = poller;
         this.key = poller.register(channel, this::onReady);
     }
 
+    /**
+     * Begins to connect. If that fails later, the connection is {@link #closed}.
+     *
+     * @param whenConnected runs on this thread or in the poller's task; nothing may be read or written before
+     */
+    public static Connection dial(ActorSystem system, InetSocketAddress server, Consumer<Connection> whenConnected)
+            throws IOException {
+        var poller = Poller.of(system);
+        var channel = SocketChannel.open();
+        try {
+            var connection = new Connection(channel, server, poller);
+            connection.writer = () -> whenConnected.accept(connection);
+            if (channel.connect(server)) whenConnected.accept(connection);
+            else poller.await(connection.key, SelectionKey.OP_CONNECT);
+            return connection;
+        } catch (IOException | RuntimeException e) {
+            poller.close(channel);
+            throw e;
+        }
+    }
+
+    /** The address of the other side. */
     public InetSocketAddress client() {
         return client;
     }
@@ -69,12 +93,26 @@ public final class Connection {
     }
 
     private void onReady(SelectionKey ready) {
+        if (ready.isConnectable()) {
+            finishConnecting();
+            return;
+        }
         if (ready.isWritable()) {
             ready.interestOpsAnd(~SelectionKey.OP_WRITE);
             writer.run();
         }
         var wanting = ready.isReadable() ? takeReader() : null;
         if (wanting != null) readFor(wanting);
+    }
+
+    private void finishConnecting() {
+        try {
+            if (!channel.finishConnect()) return;
+            key.interestOps(0);
+            writer.run();
+        } catch (IOException e) {
+            reset(e);
+        }
     }
 
     /** The poller goes on waiting for this socket after a read: usually the next bytes are wanted before they come. */
@@ -86,7 +124,8 @@ public final class Connection {
     }
 
     private void readFor(Consumer<ByteString> wanting) {
-        movedNanos = System.nanoTime();
+        readNanos = System.nanoTime();
+        movedNanos = readNanos;
         try {
             var buffer = BUFFER.get().clear();
             int count = channel.read(buffer);
@@ -104,6 +143,17 @@ public final class Connection {
      * @param whenWritable runs in the poller's task when the socket takes more of that rest
      */
     public ByteString write(ByteString bytes, Runnable whenWritable) {
+        var rest = writeSome(bytes);
+        if (!rest.isEmpty()) awaitRoom(whenWritable);
+        return rest;
+    }
+
+    private void awaitRoom(Runnable whenWritable) {
+        writer = whenWritable;
+        poller.await(key, SelectionKey.OP_WRITE);
+    }
+
+    private ByteString writeSome(ByteString bytes) {
         movedNanos = System.nanoTime();
         var rest = bytes;
         try {
@@ -111,16 +161,32 @@ public final class Connection {
                 var buffer = BUFFER.get().clear();
                 rest.copyToBuffer(buffer);
                 rest = rest.drop(channel.write(buffer.flip()));
-                if (buffer.hasRemaining()) {
-                    writer = whenWritable;
-                    poller.await(key, SelectionKey.OP_WRITE);
-                    break;
-                }
+                if (buffer.hasRemaining()) break;
             }
         } catch (IOException e) {
             reset(e);
         }
         return rest;
+    }
+
+    /**
+     * Copies all bytes between this connection and the other, in the poller's task. A connection is closed after its last byte.
+     *
+     * @param first bytes that were read from this connection already
+     */
+    public void relay(ByteString first, Connection other) {
+        pass(first, other);
+        other.pass(ByteString.emptyByteString(), this);
+    }
+
+    private void pass(ByteString bytes, Connection to) {
+        var rest = to.writeSome(bytes);
+        if (!rest.isEmpty()) to.awaitRoom(() -> pass(rest, to));
+        else
+            read(next -> {
+                if (next.isEmpty()) close();
+                else pass(next, to);
+            });
     }
 
     /** Runs a step of this connection on the default dispatcher. If the step throws, the connection is reset. */
@@ -137,12 +203,22 @@ public final class Connection {
 
     /** Resets the connection with a {@link TimeoutException} when no byte has moved for that time. */
     public void resetWhenIdle(Duration time, ActorSystem system) {
-        var left = time.minusNanos(System.nanoTime() - movedNanos);
+        resetAfter(time, () -> movedNanos, system);
+    }
+
+    /** As {@link #resetWhenIdle}, but only bytes that were read count. */
+    public void resetWhenSilent(Duration time, ActorSystem system) {
+        resetAfter(time, () -> readNanos, system);
+    }
+
+    private void resetAfter(Duration time, LongSupplier sinceNanos, ActorSystem system) {
+        var left = time.minusNanos(System.nanoTime() - sinceNanos.getAsLong());
         if (!left.isPositive()) {
             reset(new TimeoutException("the connection was idle"));
             return;
         }
-        var timer = system.scheduler().scheduleOnce(left, () -> resetWhenIdle(time, system), system.dispatcher());
+        var timer =
+                system.scheduler().scheduleOnce(left, () -> resetAfter(time, sinceNanos, system), system.dispatcher());
         idleTimer = timer;
         if (closed.isDone()) timer.cancel();
     }

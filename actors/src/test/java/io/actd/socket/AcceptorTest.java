@@ -1,4 +1,4 @@
-package io.actd.api.socket;
+package io.actd.socket;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,7 +15,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.scaladsl.settings.ServerSettings$;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -32,9 +31,7 @@ class AcceptorTest {
     private final Acceptor acceptor;
 
     AcceptorTest() throws IOException {
-        var settings = ServerSettings$.MODULE$.apply(system.settings().config()).withMaxConnections(1);
-        acceptor = new Acceptor(
-                system, new Poller(system), new InetSocketAddress("127.0.0.1", 0), settings, accepted::add);
+        acceptor = new Acceptor(system, new InetSocketAddress("127.0.0.1", 0), 1, 100, accepted::add);
     }
 
     @AfterEach
