@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -85,9 +86,13 @@ final class Link extends AbstractMatchingBehavior<Link.Command> {
         self.tell(Order.DIAL);
     }
 
-    /** @param artery the peer's inbox */
+    /**
+     * An exception costs the packet at hand, no more.
+     *
+     * @param artery the peer's inbox
+     */
     static Behavior<Command> create(PeerUrl peer, ActorRef<Outbox.Posted> artery, PeerListener listener) {
-        return Behaviors.setup(context -> new Link(context, peer, artery, listener));
+        return Behaviors.supervise(Behaviors.<Command>setup(context -> new Link(context, peer, artery, listener))).onFailure(SupervisorStrategy.resume());
     }
 
     @Override
@@ -149,7 +154,7 @@ final class Link extends AbstractMatchingBehavior<Link.Command> {
             connection = Connection.dial(system, new InetSocketAddress(host.address(), peer.port()), this::greet);
             connection.resetWhenSilent(PeerPort.SILENCE, system);
             connection.closed().whenComplete((done, reason) -> self.tell(new Ended(reason)));
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             onEnded(e); // Artery meets the same failure, and logs it
         }
     }

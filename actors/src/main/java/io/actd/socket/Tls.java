@@ -61,7 +61,8 @@ final class Tls {
 
     private void wrap(ByteBuffer plain) throws SSLException {
         var result = engine.wrap(plain, emptyRecord());
-        if (result.getStatus() != Status.OK || result.bytesProduced() == 0)
+        boolean stuck = result.bytesProduced() == 0 && result.getHandshakeStatus() != HandshakeStatus.FINISHED;
+        if (result.getStatus() != Status.OK || stuck)
             throw new SSLException("writing a record: " + result);
         toSocket.accept(ByteString.fromByteBuffer(record.flip()));
     }

@@ -2,6 +2,7 @@ package io.actd.node.rehearsal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
@@ -9,7 +10,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A member of the training run: a process on loopback. */
@@ -17,6 +20,11 @@ final class Player implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String READY = "ready to serve client requests";
     private static final long STOP_SECONDS = 120;
+
+    /** From here on the system hands out ports, so such a port could be taken before a player binds it. */
+    private static final int SYSTEM_PORTS = 32_000;
+
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, SYSTEM_PORTS - 100));
 
     private final String name;
     private final String launcher;
@@ -34,10 +42,18 @@ final class Player implements AutoCloseable {
         this.work = work;
         this.jvmOption = jvmOption;
         this.deadline = deadline;
-        try (var first = new ServerSocket(0, 0, InetAddress.getByName(HOST));
-                var second = new ServerSocket(0, 0, InetAddress.getByName(HOST))) {
-            this.clientPort = first.getLocalPort();
-            this.peerPort = second.getLocalPort();
+        this.clientPort = freePort();
+        this.peerPort = freePort();
+    }
+
+    private static int freePort() throws IOException {
+        while (true) {
+            int port = NEXT_PORT.getAndIncrement();
+            try (var socket = new ServerSocket(port, 0, InetAddress.getByName(HOST))) {
+                return socket.getLocalPort();
+            } catch (BindException taken) {
+                if (port >= SYSTEM_PORTS) throw taken;
+            }
         }
     }
 

@@ -127,7 +127,7 @@ public final class Node {
 
     private void openPeerPorts() throws StartException {
         var port = network.port(system);
-        for (var url : config.places().peers().stream().distinct().toList()) {
+        for (var url : config.places().peers()) {
             try {
                 port.listen(new InetSocketAddress(url.host(), url.portNumber()));
             } catch (IOException e) {

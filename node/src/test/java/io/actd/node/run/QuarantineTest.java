@@ -18,6 +18,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.remote.RARP;
+import org.apache.pekko.remote.artery.ArteryTransport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +44,7 @@ class QuarantineTest {
                 return null;
             });
             var provider = ((RARP) RARP.apply(Adapter.toClassic(other.system()))).provider();
-            var artery = (TcpTransport) provider.transport();
+            var artery = (ArteryTransport) provider.transport();
             artery.association(new Address("pekko", "actd", "127.0.0.1", peerPort))
                     .quarantine("a test wants it");
 
