@@ -92,7 +92,8 @@ final class Link extends AbstractMatchingBehavior<Link.Command> {
      * @param artery the peer's inbox
      */
     static Behavior<Command> create(PeerUrl peer, ActorRef<Outbox.Posted> artery, PeerListener listener) {
-        return Behaviors.supervise(Behaviors.<Command>setup(context -> new Link(context, peer, artery, listener))).onFailure(SupervisorStrategy.resume());
+        return Behaviors.supervise(Behaviors.<Command>setup(context -> new Link(context, peer, artery, listener)))
+                .onFailure(SupervisorStrategy.resume());
     }
 
     @Override

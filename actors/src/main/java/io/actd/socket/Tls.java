@@ -62,8 +62,7 @@ final class Tls {
     private void wrap(ByteBuffer plain) throws SSLException {
         var result = engine.wrap(plain, emptyRecord());
         boolean stuck = result.bytesProduced() == 0 && result.getHandshakeStatus() != HandshakeStatus.FINISHED;
-        if (result.getStatus() != Status.OK || stuck)
-            throw new SSLException("writing a record: " + result);
+        if (result.getStatus() != Status.OK || stuck) throw new SSLException("writing a record: " + result);
         toSocket.accept(ByteString.fromByteBuffer(record.flip()));
     }
 

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.ConnectionContext;
@@ -242,6 +243,37 @@ class LimitsTest {
             await(
                     "memory",
                     () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void a_request_in_two_reads_holds_up_no_other_call() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var put = PutRequest.newBuilder()
+                    .setKey(bytes("k"))
+                    .setValue(bytes("v".repeat(20_000)))
+                    .build();
+            byte[] message = Frames.encode(put).toArray();
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
+            send(socket, DATA, 0, 1, Arrays.copyOf(message, 10_000));
+            ask(
+                    socket,
+                    3,
+                    "/etcdserverpb.KV/Range",
+                    RangeRequest.newBuilder().setKey(put.getKey()).build());
+            next(socket, DATA);
+            assertEquals(0, new Calls(server).get("k").getCount());
+
+            send(socket, DATA, 1, 1, Arrays.copyOfRange(message, 10_000, message.length));
+            next(socket, DATA);
+            assertEquals(put.getValue(), new Calls(server).get("k").getKvs(0).getValue());
+            var memory = server.member().memory();
+            await(
+                    "memory",
+                    () -> memory.of(Memory.Holder.REQUESTS).heldBytes()
+                                    + memory.of(Memory.Holder.CONNECTIONS).heldBytes()
+                            == 0);
         }
     }
 

@@ -51,7 +51,8 @@ class TlsIT {
         var members = cluster.start();
         try (var client = cluster.jetcd("alice").build()) {
             client.getKVClient().put(bytes("a"), bytes("1")).get(60, TimeUnit.SECONDS);
-            for (var member : members) member.log().await("established TCP streaming connection", Duration.ofSeconds(60));
+            for (var member : members)
+                member.log().await("established TCP streaming connection", Duration.ofSeconds(60));
             cluster.authority().issue("member", "renewed", "127.0.0.1");
             var restarted = members.get(2);
             restarted.kill9();

@@ -52,7 +52,8 @@ public final class WaitingAnswer implements Iterator<ByteString> {
         var held = LongAnswer.FORGOTTEN.register(answer, () -> replies.free(heldBytes));
         return Source.fromIterator(() -> answer)
                 .watchTermination((none, ended) -> {
-                    ended.whenComplete((done, failure) -> held.clean());
+                    // Scala's whenComplete would wake a thread of the common pool.
+                    ended.whenCompleteAsync((done, failure) -> held.clean(), Runnable::run);
                     return none;
                 })
                 .backpressureTimeout(LongAnswer.PATIENCE)

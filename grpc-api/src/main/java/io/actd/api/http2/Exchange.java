@@ -49,6 +49,11 @@ final class Exchange {
         return request.isComplete();
     }
 
+    /** As {@link RequestBody#endsWithinShortMessage}. */
+    boolean awaitsRestOfMessage() {
+        return request.endsWithinShortMessage();
+    }
+
     boolean isClosed() {
         return closed;
     }

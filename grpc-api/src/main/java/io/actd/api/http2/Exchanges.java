@@ -52,6 +52,9 @@ final class Exchanges {
         /** Has {@link #countStalled} called in a while. */
         void watchForStalls();
 
+        /** Has {@link #stopGathering} called in a moment. */
+        void limitGathering();
+
         void met(Limit limit);
     }
 
@@ -66,6 +69,8 @@ final class Exchanges {
     private final Map<Integer, Exchange> open = new HashMap<>();
     /** Requests that the handler has not seen yet. */
     private final Queue<Exchange> arrived = new ArrayDeque<>();
+    /** Requests that the handler will see once their first message is whole. So a long unary request needs no stream. */
+    private final SequencedSet<Exchange> gathering = new LinkedHashSet<>();
     /** Responses with data that wait for the socket or for the connection's window. */
     private final SequencedSet<Exchange> waiting = new LinkedHashSet<>();
 
@@ -113,12 +118,30 @@ final class Exchanges {
     /** As {@link Exchange#receive}. Data of a closed stream is dropped: the client may not know yet that it is closed. */
     void receive(int stream, ByteString bytes, int windowBytes, boolean last) {
         var exchange = open.get(stream);
-        if (exchange != null && exchange.receive(bytes, windowBytes, last)) arrived.add(exchange);
+        if (exchange == null) return;
+        boolean first = exchange.receive(bytes, windowBytes, last);
+        if (exchange.isClosed()) return;
+        if (first && exchange.awaitsRestOfMessage() && hasMemoryToGather()) gathering.add(exchange);
+        else if (first || (!gathering.isEmpty() && !exchange.awaitsRestOfMessage() && gathering.remove(exchange)))
+            arrived.add(exchange);
+    }
+
+    /** A stream refuses a request with a better error than a connection without memory can. */
+    private boolean hasMemoryToGather() {
+        return settings.memory().heldBytes() < settings.memory().limitBytes() / 32;
+    }
+
+    /** Gives the handler the requests that are still incomplete, so that its limits apply to them. */
+    void stopGathering() {
+        arrived.addAll(gathering);
+        gathering.clear();
+        dispatch();
     }
 
     /** Called after all frames of one read from the socket. By then, nearly every unary request is complete. */
     void dispatch() {
         sendWaiting(); // before new responses use up the window
+        if (!gathering.isEmpty()) connection.limitGathering();
         while (!arrived.isEmpty()) {
             if (!arrived.element().isRequestComplete() && !connection.requireStage()) {
                 connection.execute(() -> {
@@ -258,6 +281,7 @@ final class Exchanges {
     void remove(Exchange exchange) {
         open.remove(exchange.id());
         if (!waiting.isEmpty()) waiting.remove(exchange);
+        if (!gathering.isEmpty()) gathering.remove(exchange);
     }
 
     boolean tryTake(long bytes) {

@@ -13,7 +13,7 @@ final class FrameReader {
 
     /** Adds bytes after {@link #next} has returned null. */
     void add(ByteString more) {
-        bytes = bytes.concat(more).compact();
+        bytes = bytes.concat(more);
     }
 
     /** The next frame; null if it is not complete. Throws {@link ConnectionError}. */

@@ -45,6 +45,7 @@ final class Http2Connection implements Exchanges.Connection, ServerTerminator {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final Duration LONGEST_GATHERING = Duration.ofMillis(200);
 
     private static final HttpRequest BLANK = HttpRequest.create().withProtocol((HttpProtocol)
             HttpProtocols$.MODULE$.getForKey("HTTP/2.0").get());
@@ -53,6 +54,7 @@ final class Http2Connection implements Exchanges.Connection, ServerTerminator {
         PING,
         PING_TIMEOUT,
         STALLS,
+        GATHERING,
         END
     }
 
@@ -266,6 +268,10 @@ final class Http2Connection implements Exchanges.Connection, ServerTerminator {
                 exchanges.countStalled();
                 flush();
             }
+            case GATHERING -> {
+                exchanges.stopGathering();
+                flush();
+            }
             // A socket that is closed in good order would wait for a client that does not read.
             case END -> {
                 if (transport.isWritable()) transport.close();
@@ -278,6 +284,11 @@ final class Http2Connection implements Exchanges.Connection, ServerTerminator {
     public void watchForStalls() {
         if (!timers.containsKey(Timer.STALLS))
             schedule(Timer.STALLS, settings.patience().dividedBy(2));
+    }
+
+    @Override
+    public void limitGathering() {
+        if (!timers.containsKey(Timer.GATHERING)) schedule(Timer.GATHERING, LONGEST_GATHERING);
     }
 
     private void checkAlive(boolean pinged) {

@@ -1,5 +1,6 @@
 package io.actd.api.http2;
 
+import io.actd.api.rpc.Frames;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.scaladsl.model.ContentType;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
@@ -41,6 +42,13 @@ final class RequestBody extends AbstractOutHandler {
 
     boolean isUnwanted() {
         return unwanted;
+    }
+
+    /** Whether the unread bytes are the beginning of a gRPC message that fits into half of the window. */
+    boolean endsWithinShortMessage() {
+        if (complete || unread.length() < Frames.PREFIX_BYTES) return false;
+        long length = Frames.PREFIX_BYTES + Integer.toUnsignedLong(Frame.number(unread, 1, Integer.BYTES));
+        return unread.length() < length && length <= WINDOW_BYTES / 2;
     }
 
     /** @param windowBytes the length of the frame, padding included */

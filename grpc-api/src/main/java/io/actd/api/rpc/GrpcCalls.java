@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads gRPC requests and hands them to the {@link CallChain}.
  *
- * <p>Nearly every unary request comes in one DATA frame and is {@code Strict}: it is parsed and answered without a
+ * <p>Nearly every unary request comes whole and is {@code Strict}: it is parsed and answered without a
  * stream, a timer or a hand-off of our own. A body in pieces is collected first, up to the limit.
  */
 public final class GrpcCalls {

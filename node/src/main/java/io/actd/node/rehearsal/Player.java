@@ -24,7 +24,8 @@ final class Player implements AutoCloseable {
     /** From here on the system hands out ports, so such a port could be taken before a player binds it. */
     private static final int SYSTEM_PORTS = 32_000;
 
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, SYSTEM_PORTS - 100));
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, SYSTEM_PORTS - 100));
 
     private final String name;
     private final String launcher;
