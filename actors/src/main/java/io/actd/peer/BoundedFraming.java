@@ -40,13 +40,17 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
 
     // Artery runs the same stage for all connections of a port.
     private final AtomicLong refused = new AtomicLong();
-    private final Crowd<Runnable> silent =
-            new Crowd<>(MOST_SILENT_CONNECTIONS, "too many connections are silent", Runnable::run);
-    private final Crowd<Runnable> longFrames =
-            new Crowd<>(MOST_LONG_FRAMES, "too many frames are incomplete", Runnable::run);
+    private final Crowd<AsyncCallback<Exception>> silent =
+            new Crowd<>(MOST_SILENT_CONNECTIONS, "too many connections are silent", BoundedFraming::end);
+    private final Crowd<AsyncCallback<Exception>> longFrames =
+            new Crowd<>(MOST_LONG_FRAMES, "too many frames are incomplete", BoundedFraming::end);
 
     protected BoundedFraming(Predicate<ByteString> isGreeting) {
         this.isGreeting = isGreeting;
+    }
+
+    private static void end(AsyncCallback<Exception> connection) {
+        connection.invoke(new Framing.FramingException("too many connections"));
     }
 
     @Override
@@ -62,8 +66,7 @@ public class BoundedFraming extends GraphStage<FlowShape<ByteString, EnvelopeBuf
     private final class Logic extends GraphStageLogic implements InHandler, OutHandler {
         private static final int UNKNOWN = -1;
 
-        private final AsyncCallback<Exception> fail = createAsyncCallback(this::failStage);
-        private final Runnable end = () -> fail.invoke(new Framing.FramingException("too many connections"));
+        private final AsyncCallback<Exception> end = createAsyncCallback(this::failStage);
         private ByteString unread = ByteString.emptyByteString();
         private int mostFrameBytes;
         private int channel = UNKNOWN;
