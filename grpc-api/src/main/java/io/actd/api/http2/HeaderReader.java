@@ -1,6 +1,7 @@
 package io.actd.api.http2;
 
 import java.io.IOException;
+import java.util.Arrays;
 import org.apache.pekko.http.shaded.com.twitter.hpack.Decoder;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,11 @@ import org.jspecify.annotations.Nullable;
 final class HeaderReader {
     /** A complete block. */
     record Block(int stream, boolean endsStream, RequestHead head) {}
+
+    /** A short block with its decoded form. */
+    private record Known(byte[] bytes, RequestHead head) {}
+
+    private static final int MOST_KNOWN_BYTES = 1 << 10;
 
     private final Decoder decoder = new Decoder(RequestHead.MAX_BYTES, FrameWriter.TABLE_BYTES);
     private final Budget budget;
@@ -19,6 +25,9 @@ final class HeaderReader {
     private ByteString left = ByteString.emptyByteString();
 
     private long heldBytes;
+
+    /** The last block, if it was short. A client that repeats a call without a deadline sends the same bytes again. */
+    private @Nullable Known last;
 
     HeaderReader(Budget budget) {
         this.budget = budget;
@@ -35,6 +44,38 @@ final class HeaderReader {
     /** Takes HEADERS or CONTINUATION. Returns null if more frames must follow. */
     @Nullable
     Block add(Frame frame) {
+        var known = last;
+        last = null;
+        if (begun != null || !frame.has(Frame.END_HEADERS)) return decode(frame);
+        byte[] bytes = frame.content().toArrayUnsafe();
+        if (known != null && Arrays.equals(known.bytes, bytes) && keepsTable(bytes)) {
+            last = known;
+            return new Block(frame.stream(), frame.has(Frame.END_STREAM), known.head);
+        }
+        var block = decode(frame);
+        if (block != null && Math.max(bytes.length, block.head.bytes()) <= MOST_KNOWN_BYTES)
+            last = new Known(bytes, block.head);
+        return block;
+    }
+
+    /** True only if the block adds nothing to the dynamic table, and does not resize it (RFC 7541 §6). False for long fields too. */
+    private static boolean keepsTable(byte[] block) {
+        int at = 0;
+        while (at < block.length) {
+            int kind = block[at++] & 0xff;
+            if (kind >= 0x80 && kind < 0xff) continue; // an indexed field
+            if (kind >= 0x20) return false;
+            int name = kind & 0x0f;
+            if (name == 0x0f && (at == block.length || block[at++] < 0)) return false;
+            for (int strings = name == 0 ? 2 : 1; strings > 0; strings--) {
+                if (at >= block.length || (block[at] & 0x7f) == 0x7f) return false;
+                at += 1 + (block[at] & 0x7f);
+            }
+        }
+        return at == block.length;
+    }
+
+    private @Nullable Block decode(Frame frame) {
         if (begun == null) begun = new Block(frame.stream(), frame.has(Frame.END_STREAM), new RequestHead());
         var block = begun;
         if (!frame.has(Frame.END_HEADERS)) {
