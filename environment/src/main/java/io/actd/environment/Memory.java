@@ -22,7 +22,7 @@ public final class Memory {
         /** Entries of the log. The limit is for entries that only peers may still need. */
         LOG(10, 256),
         /** Requests of clients that have not arrived completely. */
-        REQUESTS(5, 64),
+        REQUESTS(5, 256),
         /** In HTTP/2 connections: the metadata of open calls, requests not read yet, and short answers not sent yet. */
         CONNECTIONS(5, 256),
         /** Commands taken from clients and not answered yet. */
