@@ -1,7 +1,7 @@
 package io.actd.api.http2;
 
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import org.apache.pekko.http.shaded.com.twitter.hpack.Decoder;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ final class HeaderReader {
     record Block(int stream, boolean endsStream, RequestHead head) {}
 
     /** A short block with its decoded form. */
-    private record Known(byte[] bytes, RequestHead head) {}
+    private record Known(ByteBuffer bytes, RequestHead head) {}
 
     private static final int MOST_KNOWN_BYTES = 1 << 10;
 
@@ -48,13 +48,13 @@ final class HeaderReader {
         last = null;
         if (begun != null || !frame.has(Frame.END_HEADERS)) return decode(frame);
         byte[] bytes = frame.content().toArrayUnsafe();
-        if (known != null && Arrays.equals(known.bytes, bytes) && keepsTable(bytes)) {
+        if (known != null && known.bytes.equals(ByteBuffer.wrap(bytes)) && keepsTable(bytes)) {
             last = known;
             return new Block(frame.stream(), frame.has(Frame.END_STREAM), known.head);
         }
         var block = decode(frame);
         if (block != null && Math.max(bytes.length, block.head.bytes()) <= MOST_KNOWN_BYTES)
-            last = new Known(bytes, block.head);
+            last = new Known(ByteBuffer.wrap(bytes), block.head);
         return block;
     }
 
