@@ -93,7 +93,7 @@ class ArteryTest {
                 .array();
     }
 
-    private static boolean hasEnded(Socket socket) {
+    static boolean hasEnded(Socket socket) {
         try {
             socket.setSoTimeout(1);
             return socket.getInputStream().read() < 0;

@@ -1,6 +1,7 @@
 package io.actd.peer;
 
 import static io.actd.peer.ArteryMember.count;
+import static io.actd.peer.ArteryTest.hasEnded;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +13,6 @@ import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -208,15 +208,6 @@ class LinkTest {
     private static byte[] frame(long commitIndex) {
         return Link.frame(Packet.Letter.of(Samples.CLUSTER, Samples.heartbeat(1, 2, commitIndex)))
                 .toArray();
-    }
-
-    private static boolean hasEnded(Socket socket) {
-        try {
-            socket.setSoTimeout(1);
-            return socket.getInputStream().read() < 0;
-        } catch (IOException e) {
-            return !(e instanceof SocketTimeoutException);
-        }
     }
 
     private Certificate certificate(String file) throws Exception {

@@ -46,13 +46,13 @@ final class HeaderReader {
     Block add(Frame frame) {
         var known = last;
         last = null;
-        if (begun != null || !frame.has(Frame.END_HEADERS)) return decode(frame);
+        if (begun != null || !frame.has(Frame.END_HEADERS)) return join(frame, frame.content());
         byte[] bytes = frame.content().toArrayUnsafe();
         if (known != null && known.bytes.equals(ByteBuffer.wrap(bytes)) && keepsTable(bytes)) {
             last = known;
             return new Block(frame.stream(), frame.has(Frame.END_STREAM), known.head);
         }
-        var block = decode(frame);
+        var block = join(frame, ByteString.fromArrayUnsafe(bytes));
         if (block != null && Math.max(bytes.length, block.head.bytes()) <= MOST_KNOWN_BYTES)
             last = new Known(ByteBuffer.wrap(bytes), block.head);
         return block;
@@ -75,7 +75,7 @@ final class HeaderReader {
         return at == block.length;
     }
 
-    private @Nullable Block decode(Frame frame) {
+    private @Nullable Block join(Frame frame, ByteString content) {
         if (begun == null) begun = new Block(frame.stream(), frame.has(Frame.END_STREAM), new RequestHead());
         var block = begun;
         if (!frame.has(Frame.END_HEADERS)) {
@@ -83,11 +83,11 @@ final class HeaderReader {
             if (!budget.tryTake(Frame.MAX_BYTES))
                 throw new ConnectionError(ErrorCode.ENHANCE_YOUR_CALM, "no memory for a header block");
             heldBytes += Frame.MAX_BYTES;
-            left = left.concat(frame.content().compact());
+            left = left.concat(content.compact());
             if (left.length() > RequestHead.MAX_BYTES) decode(block.head);
             return null;
         }
-        left = left.concat(frame.content());
+        left = left.concat(content);
         decode(block.head);
         if (!left.isEmpty()) throw new ConnectionError(ErrorCode.COMPRESSION_ERROR, "a header block is cut off");
         if (decoder.endHeaderBlock()) block.head.truncated();
