@@ -26,6 +26,7 @@ public final class Rehearsal {
     private static final int MANY = 40_000 / PART;
     private static final int IN_FLIGHT = 32;
     private static final int SOME = 4_000 / PART;
+    private static final int RESUMED_WATCHES = 5;
     private static final int KEYS = 5_000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
@@ -55,7 +56,12 @@ public final class Rehearsal {
                     .getMemberId();
             clients.ask(Requests.RANGE, Rehearsal::range, MANY, IN_FLIGHT);
             clients.ask(Requests.TXN, Rehearsal::txn, SOME, IN_FLIGHT);
-            clients.ask(Requests.RANGE, Rehearsal::page, SOME / 20, 1);
+            clients.ask(Requests.RANGE, Rehearsal::page, SOME / 4, 1);
+            for (int i = 0; i < RESUMED_WATCHES; i++) {
+                try (var late = trained.connect()) {
+                    late.watchHistory("rehearsal/", "rehearsal0", MANY);
+                }
+            }
             clients.ask(Requests.RANGE_STREAM, Rehearsal::range, SOME / 10, 1);
             for (int i = 0; i < SOME / 4; i++) {
                 try (var brief = trained.connect()) {

@@ -67,13 +67,30 @@ final class Requests implements AutoCloseable {
 
     /** Watches the keys from {@code key} up to, but without, {@code end}, as long as the connection lasts. */
     void watch(String key, String end) {
+        watch(key, end, 0, new ClientCall.Listener<>() {});
+    }
+
+    /** As {@link #watch(String, String)}, from the first revision on. Returns when so many events have come. */
+    void watchHistory(String key, String end, int events) throws InterruptedException {
+        var missing = new AtomicInteger(events);
+        watch(key, end, 1, new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(WatchResponse answer) {
+                missing.addAndGet(-answer.getEventsCount());
+            }
+        });
+        deadline.await("a watch's history", () -> missing.get() <= 0);
+    }
+
+    private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
         var call = channel.newCall(WATCH, CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.start(listener, new Metadata());
         call.request(Integer.MAX_VALUE);
         call.sendMessage(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
-                        .setRangeEnd(ByteString.copyFromUtf8(end)))
+                        .setRangeEnd(ByteString.copyFromUtf8(end))
+                        .setStartRevision(startRevision))
                 .build());
     }
 
