@@ -31,6 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Limits on clients, set so low that harmless input reaches them. */
 class LimitsTest {
@@ -330,11 +332,13 @@ class LimitsTest {
         }
     }
 
-    @Test
-    void a_streamed_answer_that_stalls_is_counted() throws Exception {
+    /** Two values are one whole answer; thirty are a long range, which is sent in parts. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void a_large_answer_that_stalls_is_counted_by_its_connection(int values) throws Exception {
         try (var server = start(0, "actd.api.request-patience = 2 s")) {
             var calls = new Calls(server);
-            for (int i = 0; i < 20; i++) calls.put("k" + i, "v".repeat(10_000));
+            for (int i = 0; i < values; i++) calls.put("k" + i, "v".repeat(100_000));
             var get = RangeRequest.newBuilder()
                     .setKey(bytes("k"))
                     .setRangeEnd(bytes("l"))
@@ -343,8 +347,35 @@ class LimitsTest {
             try (var socket = connect(server)) {
                 ask(socket, 1, "/etcdserverpb.KV/Range", get);
                 await("a count", () -> memory.heldBytes() > 0);
+                var replies = server.member().memory().of(Memory.Holder.REPLIES);
+                assertEquals(values == 2, replies.heldBytes() == 0, "only a long range has more to read");
             }
             await("memory", () -> memory.heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void a_large_answer_frees_its_memory_when_it_is_sent_or_reset() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            new Calls(server).put("k", "v".repeat(100_000));
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            var replies = server.member().memory().of(Memory.Holder.REPLIES);
+            ask(socket, 1, "/etcdserverpb.KV/Range", get);
+            next(socket, HEADERS);
+            assertTrue(replies.heldBytes() > 100_000);
+            send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
+            send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
+            next(socket, HEADERS); // the trailers
+            assertEquals(0, replies.heldBytes());
+
+            ask(socket, 3, "/etcdserverpb.KV/Range", get);
+            next(socket, HEADERS);
+            assertTrue(replies.heldBytes() > 100_000);
+            send(socket, RST_STREAM, 0, 3, new byte[4]);
+            send(socket, PING, 0, 0, new byte[8]);
+            next(socket, PING);
+            assertEquals(0, replies.heldBytes());
         }
     }
 

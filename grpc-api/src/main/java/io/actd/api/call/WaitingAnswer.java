@@ -3,9 +3,12 @@ package io.actd.api.call;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
 import java.io.Serial;
+import java.lang.ref.Cleaner;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -28,6 +31,9 @@ public final class WaitingAnswer implements Iterator<ByteString> {
         }
     }
 
+    /** Of a {@link #whole} response: frees its memory. The connection runs it when it has sent, dropped or counted the bytes. */
+    public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
+
     private final ByteString first;
     private final ByteString last;
     private int taken;
@@ -46,10 +52,8 @@ public final class WaitingAnswer implements Iterator<ByteString> {
      * @param replies what answers may hold
      */
     public static Source<ByteString, NotUsed> of(byte[] bytes, Memory.Share replies) {
-        long heldBytes = bytes.length;
-        if (!replies.tryTake(heldBytes)) throw new NoRoom();
         var answer = new WaitingAnswer(bytes);
-        var held = LongAnswer.FORGOTTEN.register(answer, () -> replies.free(heldBytes));
+        var held = hold(answer, bytes.length, replies);
         return Source.fromIterator(() -> answer)
                 .watchTermination((none, ended) -> {
                     // Scala's whenComplete would wake a thread of the common pool.
@@ -58,6 +62,20 @@ public final class WaitingAnswer implements Iterator<ByteString> {
                 })
                 .backpressureTimeout(LongAnswer.PATIENCE)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcFailure(Refusal.DEADLINE_EXCEEDED));
+    }
+
+    /**
+     * As {@link #of}, but needs no stream. Only a connection of HTTP/2 can send it.
+     *
+     * @param response has these bytes as its body
+     */
+    public static HttpResponse whole(HttpResponse response, byte[] bytes, Memory.Share replies) {
+        return response.addAttribute(RELEASE, hold(bytes, bytes.length, replies)::clean);
+    }
+
+    private static Cleaner.Cleanable hold(Object owner, long bytes, Memory.Share replies) {
+        if (!replies.tryTake(bytes)) throw new NoRoom();
+        return LongAnswer.FORGOTTEN.register(owner, () -> replies.free(bytes));
     }
 
     @Override

@@ -100,16 +100,18 @@ final class Exchange {
         }
         response = new ResponseBody(this, all, answer);
         send();
-        countWaiting();
+        if (response != null && response.isHeld()) all.watchForStalls();
+        else countWaiting();
     }
 
     private void countWaiting() {
         if (response == null || response.unsentBytes() == 0) return;
+        response.release();
         if (all.tryTake(response.partBytes())) heldBytes = response.partBytes();
         else reset(ErrorCode.INTERNAL_ERROR); // this code leaves open whether the request was carried out
     }
 
-    /** The source of a streamed response counts its parts, but not for ever. A part that waits for long is counted here. */
+    /** The sender of a streamed or large response counts its parts, but not for ever. A part that waits for long is counted here. */
     void countIfStalled() {
         if (response == null || response.unsentBytes() == 0 || heldBytes > 0) return;
         if (stalled) countWaiting();

@@ -1,6 +1,7 @@
 package io.actd.api.http2;
 
 import io.actd.api.call.Pending;
+import io.actd.api.call.WaitingAnswer;
 import io.actd.api.metrics.Limit;
 import io.actd.api.rpc.Answers;
 import java.util.ArrayDeque;
@@ -249,6 +250,7 @@ final class Exchanges {
 
     /** Tells the source of a body that nobody will read it. */
     void cancel(HttpResponse response) {
+        response.getAttribute(WaitingAnswer.RELEASE).ifPresent(Runnable::run);
         var materializer = settings.materializer();
         if (response.entity().isStrict() || materializer.isShutdown()) return;
         response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);

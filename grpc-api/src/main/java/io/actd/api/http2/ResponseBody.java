@@ -1,5 +1,6 @@
 package io.actd.api.http2;
 
+import io.actd.api.call.WaitingAnswer;
 import java.util.Objects;
 import org.apache.pekko.http.scaladsl.model.AttributeKeys;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
@@ -24,6 +25,9 @@ final class ResponseBody extends AbstractInHandler {
 
     private final Exchange exchange;
     private final Exchanges all;
+    /** Null unless the body is a whole {@link WaitingAnswer}. */
+    private final @Nullable Runnable release;
+
     private ByteString unsent = ByteString.emptyByteString();
     private int partBytes;
     private Seq<Tuple2<String, String>> trailers;
@@ -33,6 +37,7 @@ final class ResponseBody extends AbstractInHandler {
     ResponseBody(Exchange exchange, Exchanges all, HttpResponse response) {
         this.exchange = exchange;
         this.all = all;
+        this.release = response.getAttribute(WaitingAnswer.RELEASE).orElse(null);
         var trailer = response.attributes().get(AttributeKeys.trailer());
         this.trailers = trailer.isEmpty() ? Trailer.apply().headers() : ((Trailer) trailer.get()).headers();
         if (response.entity() instanceof HttpEntity.Strict strict) {
@@ -54,6 +59,16 @@ final class ResponseBody extends AbstractInHandler {
         return partBytes;
     }
 
+    /** Whether its sender has taken memory for the whole body. */
+    boolean isHeld() {
+        return release != null;
+    }
+
+    /** Frees that memory. */
+    void release() {
+        if (release != null) release.run();
+    }
+
     int unsentBytes() {
         return unsent.length();
     }
@@ -70,6 +85,7 @@ final class ResponseBody extends AbstractInHandler {
             if (!source.hasBeenPulled()) source.pull();
             return false;
         }
+        release();
         var writer = all.writer();
         for (int i = 0; i < trailers.length(); i++)
             writer.field(trailers.apply(i)._1(), trailers.apply(i)._2());
@@ -106,6 +122,7 @@ final class ResponseBody extends AbstractInHandler {
     }
 
     void cancel() {
+        release();
         if (source != null && !source.isClosed()) source.cancel();
     }
 }

@@ -92,7 +92,7 @@ public final class GrpcCalls {
             var frame = Frames.encode(response);
             return complete(
                     frame.length() > WaitingAnswer.LEAST_BYTES
-                            ? Answers.message(WaitingAnswer.of(frame.toArrayUnsafe(), replies))
+                            ? WaitingAnswer.whole(Answers.ok(frame), frame.toArrayUnsafe(), replies)
                             : Answers.ok(frame));
         }
 
