@@ -301,6 +301,16 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    private static String describe(TestMember member) {
+        var api = member.api();
+        return "member %d: %s, applied %d, knows the members %s"
+                .formatted(
+                        member.id,
+                        api.status(),
+                        api.state().appliedIndex(),
+                        api.state().members().all().stream().map(Member::getID).toList());
+    }
+
     /** For a test that leaves the stores of running members unequal. */
     void unequalAtTheEnd(String because) {
         unequalBecause = because;
@@ -312,6 +322,8 @@ final class TestCluster implements AutoCloseable {
         try {
             network.heal();
             if (unequalBecause.isEmpty()) assertAllEqual();
+        } catch (AssertionError e) {
+            throw new AssertionError(up().stream().map(TestCluster::describe).collect(Collectors.joining("; ")), e);
         } finally {
             members.values().forEach(TestMember::kill);
         }

@@ -27,6 +27,12 @@ class MemoryTest {
     }
 
     @Test
+    void largeHeap_takesAHundredOfTheLargestRequestsAtOnce() {
+        var requests = Memory.ofHeap(4L << 30).of(Holder.REQUESTS);
+        for (int i = 0; i < 100; i++) assertTrue(requests.tryTake(LARGEST_REQUEST_BYTES));
+    }
+
+    @Test
     void fullHolder_takesNoMore_untilSomeIsFree() {
         var share = Memory.ofHeap(1 << 30).of(Holder.REPLIES);
         long limit = share.limitBytes();
