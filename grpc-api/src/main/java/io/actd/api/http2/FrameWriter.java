@@ -13,9 +13,6 @@ final class FrameWriter {
     /** The size of HPACK's tables in both directions, unless the client asks for less (RFC 9113 §6.5.2). */
     static final int TABLE_BYTES = 4096;
 
-    /** Longer payloads are not copied. */
-    private static final int COPIED_BYTES = 2048;
-
     /** Longer values of header fields are cut off: they can only be echoes of the request. */
     private static final int VALUE_CHARS = 4096;
 
@@ -39,9 +36,9 @@ final class FrameWriter {
         return all;
     }
 
-    /** Writes the header of a frame, and makes room for so many bytes behind it. */
-    private ByteBuffer begin(int type, int flags, int stream, int length, int room) {
-        int needed = Frame.HEADER_BYTES + room;
+    /** Writes the header of a frame, and makes room for its payload. */
+    private ByteBuffer begin(int type, int flags, int stream, int length) {
+        int needed = Frame.HEADER_BYTES + length;
         if (tail.remaining() < needed) {
             int size = Math.max(needed + 64, Math.min(2 * tail.capacity(), Frame.MAX_BYTES));
             gathered = take();
@@ -50,27 +47,22 @@ final class FrameWriter {
         return tail.putInt(length << 8 | type).put((byte) flags).putInt(stream);
     }
 
+    /** Copies the payload. A slice would keep a whole answer in memory, which nobody counts once its stream has ended. */
     void frame(int type, int flags, int stream, ByteString payload) {
-        int length = payload.length();
-        if (length <= COPIED_BYTES) {
-            payload.copyToBuffer(begin(type, flags, stream, length, length));
-        } else {
-            begin(type, flags, stream, length, 0);
-            gathered = take().concat(payload);
-        }
+        payload.copyToBuffer(begin(type, flags, stream, payload.length()));
     }
 
     void reset(int stream, ErrorCode code) {
-        begin(Frame.RST_STREAM, 0, stream, 4, 4).putInt(code.number);
+        begin(Frame.RST_STREAM, 0, stream, 4).putInt(code.number);
     }
 
     void windowUpdate(int stream, int bytes) {
-        begin(Frame.WINDOW_UPDATE, 0, stream, 4, 4).putInt(bytes);
+        begin(Frame.WINDOW_UPDATE, 0, stream, 4).putInt(bytes);
     }
 
     void goAway(int lastStream, ErrorCode code, String text) {
         var bytes = text.getBytes(StandardCharsets.UTF_8);
-        begin(Frame.GOAWAY, 0, 0, 8 + bytes.length, 8 + bytes.length)
+        begin(Frame.GOAWAY, 0, 0, 8 + bytes.length)
                 .putInt(lastStream)
                 .putInt(code.number)
                 .put(bytes);
