@@ -73,13 +73,20 @@ final class Requests implements AutoCloseable {
     /** As {@link #watch(String, String)}, from the first revision on. Returns when so many events have come. */
     void watchHistory(String key, String end, int events) throws InterruptedException {
         var missing = new AtomicInteger(events);
+        var ended = new AtomicReference<@Nullable Status>();
         watch(key, end, 1, new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse answer) {
                 missing.addAndGet(-answer.getEventsCount());
             }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                ended.set(status);
+            }
         });
-        deadline.await("a watch's history", () -> missing.get() <= 0);
+        deadline.await("a watch's history", () -> missing.get() <= 0 || ended.get() != null);
+        if (missing.get() > 0) throw new IllegalStateException("a watch has ended: " + ended.get());
     }
 
     private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
