@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -74,7 +75,12 @@ public final class ApiServer {
         private final GrpcCalls calls;
         private final HttpPages pages;
 
-        private Prepared(ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics) {
+        private Prepared(
+                ActorSystem<?> system,
+                MemberApi member,
+                ApiConfig config,
+                ApiMetrics metrics,
+                BooleanSupplier serving) {
             this.system = system;
             this.settings = HttpSettings.of(system, config);
             this.config = config;
@@ -82,7 +88,7 @@ public final class ApiServer {
             this.materializer = SystemMaterializer.get(system).materializer();
             this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
             var access = new Access(member, config.login());
-            var table = methods(system, member, access, config, metrics);
+            var table = methods(system, member, access, config, metrics, serving);
             var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
             this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
             this.patience = system.settings().config().getDuration("actd.api.request-patience");
@@ -98,7 +104,7 @@ public final class ApiServer {
             var gateway = config.gateway()
                     ? new Gateway(table, chain, config.maxReceiveBytes(), system, member.memory(), patience, waiting)
                     : null;
-            this.pages = new HttpPages(member, config, metrics, materializer, gateway);
+            this.pages = new HttpPages(member, config, metrics, materializer, gateway, serving);
         }
 
         /**
@@ -140,9 +146,14 @@ public final class ApiServer {
         }
     }
 
-    /** Takes a good part of a second in a young process: best done while the member finds its place. */
-    public static Prepared prepare(ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics) {
-        return new Prepared(system, member, config, metrics);
+    /**
+     * Takes a good part of a second in a young process: best done while the member finds its place.
+     *
+     * @param serving whether all client ports accept connections; health checks fail while it is false
+     */
+    public static Prepared prepare(
+            ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics, BooleanSupplier serving) {
+        return new Prepared(system, member, config, metrics, serving);
     }
 
     /** The port at which it listens; if port 0 was asked for, the port that the system chose. */
@@ -151,7 +162,12 @@ public final class ApiServer {
     }
 
     private static MethodTable methods(
-            ActorSystem<?> system, MemberApi member, Access access, ApiConfig config, ApiMetrics metrics) {
+            ActorSystem<?> system,
+            MemberApi member,
+            Access access,
+            ApiConfig config,
+            ApiMetrics metrics,
+            BooleanSupplier serving) {
         var table = new MethodTable(services(), metrics);
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
         var proposer = new Proposer(member, member, access, config.maxRequestBytes());
@@ -160,7 +176,7 @@ public final class ApiServer {
         new ClusterService(member, member, access, InstantSource.system()).into(table);
         new MaintenanceService(member, member, proposer, access, config, metrics).into(table);
         new AuthService(member, member, proposer, access, config.login()).into(table);
-        new HealthService().into(table);
+        new HealthService(serving).into(table);
         var lines = new Lines(member, member, member, proposer, access);
         new LockService(lines).into(table);
         new ElectionService(lines).into(table);

@@ -128,6 +128,18 @@ class HttpSideTest {
         assertEquals(200, get("/readyz").statusCode());
     }
 
+    @Test
+    void clientPortsAreClosing_isAliveButNotReady() throws Exception {
+        server.setServing(false);
+        try {
+            assertEquals(503, get("/readyz").statusCode());
+            assertEquals(503, get("/health").statusCode());
+            assertEquals(200, get("/livez").statusCode());
+        } finally {
+            server.setServing(true);
+        }
+    }
+
     private static void alarm(AlarmRequest.AlarmAction action, AlarmType type) {
         var request = AlarmRequest.newBuilder()
                 .setAction(action)

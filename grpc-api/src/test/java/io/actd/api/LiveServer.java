@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
@@ -56,8 +57,10 @@ public final class LiveServer implements AutoCloseable {
     private final MemberApi member;
     private final ApiServer server;
     private final ManagedChannel channel;
+    private final AtomicBoolean serving;
 
-    private LiveServer(ActorSystem<Member.Command> system, MemberApi member, ApiServer server) {
+    private LiveServer(ActorSystem<Member.Command> system, MemberApi member, ApiServer server, AtomicBoolean serving) {
+        this.serving = serving;
         this.system = system;
         this.member = member;
         this.server = server;
@@ -97,11 +100,12 @@ public final class LiveServer implements AutoCloseable {
                                 .withFallback(ConfigFactory.load(CLASSES)))
                         .withClassloader(CLASSES));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
-        var server = ApiServer.prepare(system, member, config, metrics)
+        var serving = new AtomicBoolean(true);
+        var server = ApiServer.prepare(system, member, config, metrics, serving::get)
                 .bind("127.0.0.1", 0, context)
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);
-        return new LiveServer(system, member, server);
+        return new LiveServer(system, member, server, serving);
     }
 
     private static MemberConfig memberConfig(Path dir, long quotaBytes) {
@@ -148,6 +152,11 @@ public final class LiveServer implements AutoCloseable {
 
     public ApiServer server() {
         return server;
+    }
+
+    /** Tells the server whether all client ports of the member accept connections. */
+    public void setServing(boolean now) {
+        serving.set(now);
     }
 
     public int port() {

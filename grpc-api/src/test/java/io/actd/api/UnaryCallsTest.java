@@ -321,6 +321,20 @@ class UnaryCallsTest {
     }
 
     @Test
+    void clientPortsAreClosing_healthIsNotServing() {
+        server.setServing(false);
+        try {
+            var health = server.call(
+                    "grpc.health.v1.Health/Check",
+                    HealthCheckRequest.getDefaultInstance(),
+                    HealthCheckResponse.getDefaultInstance());
+            assertEquals(HealthCheckResponse.ServingStatus.NOT_SERVING, health.getStatus());
+        } finally {
+            server.setServing(true);
+        }
+    }
+
+    @Test
     void usersAreOff() {
         var off = server.call(
                 "etcdserverpb.Auth/AuthStatus",

@@ -6,22 +6,30 @@ import io.actd.protocol.api.AlarmType;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code /health}: alarms, then the leader, then a read; the first that fails is the reason (spec OP-71, OP-72). */
+/**
+ * {@code /health}: alarms, then the leader, a read and the client ports; the first that fails is the reason (spec OP-71, OP-72).
+ * With {@code serializable=true} it is a liveness probe, which passes without a leader and so without client ports.
+ */
 final class HealthPage {
+    static final String NOT_SERVING = "not accepting client connections";
+
     private static final Logger log = LoggerFactory.getLogger(HealthPage.class);
 
     private final Reads member;
     private final ApiMetrics metrics;
+    private final BooleanSupplier serving;
     private final HealthReads reads;
 
-    HealthPage(Reads member, ApiMetrics metrics) {
+    HealthPage(Reads member, ApiMetrics metrics, BooleanSupplier serving) {
         this.member = member;
         this.metrics = metrics;
+        this.serving = serving;
         this.reads = new HealthReads(member);
     }
 
@@ -33,7 +41,10 @@ final class HealthPage {
             return CompletableFuture.completedFuture(answer("RAFT NO LEADER"));
         }
         var read = serializable ? reads.serializable() : reads.linearizable();
-        return read.thenApply(error -> answer(error.isEmpty() ? "" : "RANGE ERROR:" + error));
+        return read.thenApply(error -> {
+            if (!error.isEmpty()) return answer("RANGE ERROR:" + error);
+            return answer(serializable || serving.getAsBoolean() ? "" : NOT_SERVING);
+        });
     }
 
     private String alarm(Set<String> excluded) {

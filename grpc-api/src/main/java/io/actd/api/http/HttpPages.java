@@ -8,6 +8,7 @@ import io.actd.door.Reads;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -33,9 +34,17 @@ public final class HttpPages {
     private final @Nullable String openApi;
     private final boolean certificatesAreUsers;
 
-    /** @param gateway null if there is none */
+    /**
+     * @param gateway null if there is none
+     * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is false
+     */
     public HttpPages(
-            Reads member, ApiConfig config, ApiMetrics metrics, Materializer materializer, @Nullable Gateway gateway) {
+            Reads member,
+            ApiConfig config,
+            ApiMetrics metrics,
+            Materializer materializer,
+            @Nullable Gateway gateway,
+            BooleanSupplier serving) {
         this.gateway = gateway;
         this.certificatesAreUsers = config.login().certificates();
         this.openApi =
@@ -44,8 +53,8 @@ public final class HttpPages {
         this.config = config;
         this.materializer = materializer;
         this.access = new AccessRules(config.corsOrigins(), config.hostWhitelist());
-        this.health = new HealthPage(member, metrics);
-        this.probes = new ProbePages(member, metrics);
+        this.health = new HealthPage(member, metrics, serving);
+        this.probes = new ProbePages(member, metrics, serving);
         this.metricsPage = new MetricsPage(metrics);
     }
 

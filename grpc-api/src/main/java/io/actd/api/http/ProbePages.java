@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Query;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code /livez} and {@code /readyz}, whole or a single check. All checks run, even if one fails (spec OP-73). Without a leader
- * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74).
+ * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed, every
+ * page of {@code /readyz} fails, whichever checks it includes.
  */
 final class ProbePages {
     private static final Logger log = LoggerFactory.getLogger(ProbePages.class);
@@ -37,11 +39,13 @@ final class ProbePages {
 
     private final Reads member;
     private final ApiMetrics metrics;
+    private final BooleanSupplier serving;
     private final Map<String, Map<String, Supplier<CompletionStage<String>>>> probes;
 
-    ProbePages(Reads member, ApiMetrics metrics) {
+    ProbePages(Reads member, ApiMetrics metrics, BooleanSupplier serving) {
         this.member = member;
         this.metrics = metrics;
+        this.serving = serving;
         var reads = new HealthReads(member);
         var ready = new LinkedHashMap<String, Supplier<CompletionStage<String>>>();
         ready.put("data_corruption", this::corruption);
@@ -93,6 +97,10 @@ final class ProbePages {
             metrics.probed(type, result.check(), result.ok());
             ok &= result.ok();
             lines.append(result.line());
+        }
+        if (type.equals("readyz") && !serving.getAsBoolean()) {
+            ok = false;
+            lines.append(new Result("client_listeners", HealthPage.NOT_SERVING).line());
         }
         if (ok) return Page.plainText(200, verbose ? lines + "ok\n" : "ok\n");
         log.atError() // spec OP-75

@@ -6,22 +6,33 @@ import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.MethodTable;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
+import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.protocol.health.HealthListRequest;
 import io.actd.protocol.health.HealthListResponse;
+import java.util.function.BooleanSupplier;
 
-/** {@code grpc.health.v1.Health}: the whole server reports SERVING as soon as it answers at all (spec MD-5). */
+/** {@code grpc.health.v1.Health}: the whole server is SERVING while its client ports accept connections (spec MD-5). */
 public final class HealthService {
-    private static final HealthCheckResponse SERVING = HealthCheckResponse.newBuilder()
-            .setStatus(HealthCheckResponse.ServingStatus.SERVING)
-            .build();
+    private final BooleanSupplier serving;
+
+    /** @param serving whether all client ports accept connections */
+    public HealthService(BooleanSupplier serving) {
+        this.serving = serving;
+    }
 
     public void into(MethodTable table) {
         table.unary("grpc.health.v1.Health", "Check", HealthCheckRequest.parser(), ANYBODY, (request, call) -> {
-            if (request.getService().isEmpty()) call.ok(SERVING);
+            if (request.getService().isEmpty()) call.ok(status());
             else call.fail(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
         });
-        var all = HealthListResponse.newBuilder().putStatuses("", SERVING).build();
-        table.unary(
-                "grpc.health.v1.Health", "List", HealthListRequest.parser(), ANYBODY, (request, call) -> call.ok(all));
+        table.unary("grpc.health.v1.Health", "List", HealthListRequest.parser(), ANYBODY, (request, call) -> {
+            call.ok(HealthListResponse.newBuilder().putStatuses("", status()).build());
+        });
+    }
+
+    private HealthCheckResponse status() {
+        return HealthCheckResponse.newBuilder()
+                .setStatus(serving.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
+                .build();
     }
 }

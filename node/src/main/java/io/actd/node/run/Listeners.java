@@ -43,6 +43,9 @@ final class Listeners {
     /** Null until there is a member to {@link #show}. */
     private volatile @Nullable HttpPages pages;
 
+    private volatile boolean clientsOpen;
+    private volatile boolean closing;
+
     Listeners(ActorSystem<?> system, NodeConfig config, NodeMetrics metrics, Security security) {
         this.system = system;
         this.config = config;
@@ -70,7 +73,12 @@ final class Listeners {
     void show(MemberApi member) {
         var api = Parts.api(config, security);
         pages = new HttpPages(
-                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null);
+                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null, this::isServing);
+    }
+
+    /** True from the moment the last client port is open until just before the first one closes. */
+    private boolean isServing() {
+        return clientsOpen && !closing;
     }
 
     private void stopLater(ServerBinding binding) {
@@ -86,7 +94,7 @@ final class Listeners {
     }
 
     ApiServer.Prepared prepareClients(MemberApi member) {
-        return ApiServer.prepare(system, member, Parts.api(config, security), metrics.api());
+        return ApiServer.prepare(system, member, Parts.api(config, security), metrics.api(), this::isServing);
     }
 
     /** Writes lines as etcd does, but only once the ports are open: a script that waits for these lines may connect at once. */
@@ -94,6 +102,7 @@ final class Listeners {
         var places = config.places();
         clientUrls.addAll(open(api, places.clients(), places.http().isEmpty() ? Traffic.ALL : Traffic.GRPC));
         var http = open(api, places.http(), Traffic.HTTP);
+        clientsOpen = true;
         log.info("ready to serve client requests");
         serving(clientUrls, places.http().isEmpty() ? "grpc+http" : "grpc");
         serving(http, "http");
@@ -140,6 +149,7 @@ final class Listeners {
 
     /** Completed when all are closed and every call has ended. */
     CompletionStage<Done> close() {
+        closing = true;
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(stopped).handle((nothing, failure) -> {
             security.audit().ifPresent(AuditFile::close);

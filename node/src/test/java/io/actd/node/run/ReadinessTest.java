@@ -1,0 +1,93 @@
+package io.actd.node.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.environment.Failpoints;
+import io.actd.node.config.NodeConfig;
+import io.actd.testkit.Ports;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The health checks on the metrics and management ports, which open before the client ports. */
+class ReadinessTest {
+    private final String metrics = freeUrl();
+    private final String management = freeUrl();
+
+    private static String freeUrl() {
+        return "http://127.0.0.1:" + Ports.free();
+    }
+
+    @Test
+    void leaderWithClosedClientPort_isAliveButNotReady(@TempDir Path dir) throws Exception {
+        var peer = freeUrl();
+        var config = NodeConfig.parse(Map.of(
+                "data-dir",
+                dir.toString(),
+                "listen-client-urls",
+                "http://127.0.0.1:0",
+                "advertise-client-urls",
+                "http://127.0.0.1:0",
+                "listen-peer-urls",
+                peer,
+                "initial-advertise-peer-urls",
+                peer,
+                "initial-cluster",
+                "default=" + peer,
+                "listen-metrics-urls",
+                metrics,
+                "listen-management-urls",
+                management));
+        var beforeServing = new ArrayList<String>();
+        var node = Node.start(config, new Failpoints(), new Program() {
+            @Override
+            public void beforeServing(Runnable stop) {
+                beforeServing.addAll(passingChecks());
+            }
+
+            @Override
+            public void ended(Exit exit, String reason) {}
+        });
+        try {
+            assertEquals(liveness(), beforeServing);
+            assertEquals(allChecks(), passingChecks());
+        } finally {
+            node.stop();
+        }
+    }
+
+    private List<String> liveness() {
+        return List.of(metrics + "/livez", metrics + "/health?serializable=true", management + "/alive");
+    }
+
+    private List<String> allChecks() {
+        var all = new ArrayList<>(liveness());
+        all.addAll(List.of(
+                metrics + "/health",
+                metrics + "/readyz",
+                metrics + "/readyz/linearizable_read",
+                metrics + "/readyz?exclude=client_listeners",
+                management + "/ready"));
+        return all;
+    }
+
+    private List<String> passingChecks() {
+        try (var http = HttpClient.newHttpClient()) {
+            return allChecks().stream().filter(url -> passes(http, url)).toList();
+        }
+    }
+
+    private static boolean passes(HttpClient http, String url) {
+        var request = HttpRequest.newBuilder(URI.create(url)).build();
+        var response =
+                http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).join();
+        return response.statusCode() == 200;
+    }
+}
