@@ -1,6 +1,5 @@
 package io.actd.lease;
 
-import com.google.protobuf.ByteString;
 import io.actd.door.Reads;
 import io.actd.door.Reply;
 import io.actd.protocol.Outcome;
@@ -13,7 +12,6 @@ import io.actd.state.LeaseBook.LeaseInfo;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 
 /** Sends the lessor's answers. Those that may be long are built on the member's blocking executor. */
 final class LeaseAnswers {
@@ -59,7 +57,7 @@ final class LeaseAnswers {
             return;
         }
         member.blockingExecutor().execute(() -> {
-            List<ByteString> keys = member.state().leases().keysOf(leaseId);
+            var keys = member.state().leases().keysOf(leaseId);
             request.reply().done(Outcome.ok(answer.addAllKeys(keys).build()));
         });
     }

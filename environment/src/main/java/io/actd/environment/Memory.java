@@ -35,8 +35,8 @@ public final class Memory {
         REPLIES(12, 512),
         /** Events that wait for slow watchers. */
         WATCHES(6, 256),
-        /** Copies of the store on their way between members. */
-        COPIES(5, 64);
+        /** Key-values that were read recently. */
+        CACHE(5, 64);
 
         private final int heapPercent;
         private final long mostBytes;

@@ -1,5 +1,6 @@
 package io.actd.mvcc;
 
+import io.actd.environment.Memory;
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Environment;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * revision. Reads never wait for the writer nor the writer for them.
  */
 public final class MvccStore {
-    /** Memory for pairs that were read lately. */
-    public static final long DEFAULT_CACHE_BYTES = 64 << 20;
-
     /** About how many bytes are rewritten at a time when space is given back. */
     private static final long SLICE_BYTES = 4 << 20;
 
@@ -86,7 +84,7 @@ public final class MvccStore {
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
     public static MvccStore load(BufferedBackend backend, Environment environment, LeasedPairs leasedPairs) {
-        return load(backend, environment, leasedPairs, DEFAULT_CACHE_BYTES);
+        return load(backend, environment, leasedPairs, environment.memory().of(Memory.Holder.CACHE).limitBytes());
     }
 
     /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */

@@ -1,8 +1,6 @@
 package io.actd.mvcc;
 
 import com.google.protobuf.ByteString;
-import java.util.Arrays;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the index from the rows, which arrive in order of revision (spec FM-66). */
@@ -11,7 +9,7 @@ final class StoreLoader {
 
     private final IndexBuilder index = new IndexBuilder(RUN_BYTES);
     // Leases of live pairs that have one.
-    private final TreeMap<byte[], Long> leases = new TreeMap<>(Arrays::compareUnsigned);
+    private final PackedKeyMap leases = new PackedKeyMap();
     private long lastMain;
     private long rows;
     private long rowBytes;
@@ -26,15 +24,11 @@ final class StoreLoader {
         int bytes = RowKeys.isTombstone(rowKey) ? 0 : row.length;
         index.add(new IndexBuilder.Change(
                 head.key(), lastMain, RowKeys.sub(rowKey), bytes, head.createRevision(), head.version()));
-        if (head.lease() != 0) {
-            leases.put(head.key(), head.lease());
-        } else if (!leases.isEmpty()) {
-            leases.remove(head.key());
-        }
+        if (head.lease() != 0 || leases.size() > 0) leases.put(head.key(), head.lease());
     }
 
     void tell(MvccStore.LeasedPairs pairs) {
-        leases.forEach((key, lease) -> pairs.pair(ByteString.copyFrom(key), lease));
+        leases.drain((key, lease) -> pairs.pair(ByteString.copyFrom(key), lease));
     }
 
     /** Once, after the last row. */

@@ -18,6 +18,9 @@ public interface LeaseBook {
     /** All leases, ascending by id. */
     List<LeaseInfo> all();
 
-    /** Keys attached now, in any order (spec L-9, L-16). */
-    List<ByteString> keysOf(long leaseId);
+    /**
+     * The attached keys in ascending order (spec L-9, L-16). A live view that holds one key at a time: keys may be attached and
+     * detached during an iteration, which returns every key that stays attached.
+     */
+    Iterable<ByteString> keysOf(long leaseId);
 }

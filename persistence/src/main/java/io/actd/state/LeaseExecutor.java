@@ -55,10 +55,9 @@ final class LeaseExecutor {
     Done revoke(LeaseRevokeRequest request) {
         long leaseId = request.getID();
         if (!leases.exists(leaseId)) return Done.refused(Refusal.LEASE_NOT_FOUND);
-        var keys = new ArrayList<>(leases.keysOf(leaseId));
-        keys.sort(ByteString.unsignedLexicographicalComparator());
+        var keys = leases.keysOf(leaseId);
         RevisionEvents events = null;
-        if (!keys.isEmpty()) {
+        if (keys.iterator().hasNext()) {
             var txn = store.write();
             for (ByteString key : keys) {
                 txn.deleteUnread(KeyRange.of(key, ByteString.EMPTY));

@@ -3,13 +3,16 @@ package io.actd.state;
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.engine.Bucket;
+import io.actd.mvcc.PackedKeyMap;
 import io.actd.protocol.lease.Lease;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,6 @@ final class LeaseTable implements LeaseBook {
         final long leaseId;
         final long ttlSeconds;
         volatile long remainingSeconds;
-        final Set<ByteString> keys = ConcurrentHashMap.newKeySet();
 
         Holder(long leaseId, long ttlSeconds, long remainingSeconds) {
             this.leaseId = leaseId;
@@ -37,7 +39,9 @@ final class LeaseTable implements LeaseBook {
     private final BufferedBackend backend;
     private final ConcurrentMap<Long, Holder> leases = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
-    private final ConcurrentMap<ByteString, Holder> holders = new ConcurrentHashMap<>();
+    private final PackedKeyMap leaseByKey = new PackedKeyMap();
+    /** The same as a set of lease IDs, each followed by a key. */
+    private final PackedKeyMap keysByLease = new PackedKeyMap();
 
     private LeaseTable(BufferedBackend backend) {
         this.backend = backend;
@@ -68,9 +72,14 @@ final class LeaseTable implements LeaseBook {
     }
 
     @Override
-    public List<ByteString> keysOf(long leaseId) {
-        var holder = leases.get(leaseId);
-        return holder == null ? List.of() : new ArrayList<>(holder.keys);
+    public Iterable<ByteString> keysOf(long leaseId) {
+        var prefix = attachment(leaseId, ByteString.EMPTY);
+        return () -> Stream.iterate(
+                        keysByLease.ceilingKey(prefix),
+                        found -> found != null && Arrays.equals(found, 0, Long.BYTES, prefix, 0, Long.BYTES),
+                        found -> keysByLease.ceilingKey(Arrays.copyOf(found, found.length + 1)))
+                .map(found -> ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES))
+                .iterator();
     }
 
     boolean exists(long leaseId) {
@@ -98,21 +107,22 @@ final class LeaseTable implements LeaseBook {
 
     /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
     void attach(ByteString key, long leaseId) {
-        var holder = leaseId == 0 ? null : leases.get(leaseId);
-        if (holder == null) {
-            detach(key);
-            return;
-        }
-        var before = holders.put(key, holder);
-        if (before == holder) return;
-        if (before != null) before.keys.remove(key);
-        holder.keys.add(key);
+        long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
+        if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
+        long previous = leaseByKey.put(key.toByteArray(), next);
+        if (previous == next) return;
+        if (previous != 0) keysByLease.put(attachment(previous, key), 0);
+        if (next != 0) keysByLease.put(attachment(next, key), 1);
     }
 
     void detach(ByteString key) {
-        if (holders.isEmpty()) return; // the usual case: no lease in use
-        var before = holders.remove(key);
-        if (before != null) before.keys.remove(key);
+        attach(key, 0);
+    }
+
+    private static byte[] attachment(long leaseId, ByteString key) {
+        var out = ByteBuffer.allocate(Long.BYTES + key.size()).putLong(leaseId);
+        key.copyTo(out);
+        return out.array();
     }
 
     private void store(Holder holder) {

@@ -140,8 +140,8 @@ class InstalledStoreTest {
         assertEquals(one.leases().all(), other.leases().all());
         for (var lease : one.leases().all()) {
             assertEquals(
-                    new HashSet<>(one.leases().keysOf(lease.leaseId())),
-                    new HashSet<>(other.leases().keysOf(lease.leaseId())));
+                    new HashSet<>(Machine.keysOf(one.leases(), lease.leaseId())),
+                    new HashSet<>(Machine.keysOf(other.leases(), lease.leaseId())));
         }
         long revision = one.store().revision();
         assertEquals(revision, other.store().revision());

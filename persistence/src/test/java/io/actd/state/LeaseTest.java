@@ -109,14 +109,14 @@ class LeaseTest {
         assertEquals(11, machine.range(get("a")).getKvs(0).getLease());
         machine.put(put("a", "2").setLease(12));
         assertEquals(12, machine.range(get("a")).getKvs(0).getLease());
-        assertEquals(List.of(), leases().keysOf(11));
-        assertEquals(List.of(bytes("a")), leases().keysOf(12));
+        assertEquals(List.of(), Machine.keysOf(leases(), 11));
+        assertEquals(List.of(bytes("a")), Machine.keysOf(leases(), 12));
         machine.put("a", "3");
-        assertEquals(List.of(), leases().keysOf(12));
+        assertEquals(List.of(), Machine.keysOf(leases(), 12));
         assertEquals(0, machine.range(get("a")).getKvs(0).getLease());
         machine.put(put("a", "4").setLease(12));
         machine.delete(delete("a"));
-        assertEquals(List.of(), leases().keysOf(12));
+        assertEquals(List.of(), Machine.keysOf(leases(), 12));
         assertNotNull(leases().find(12), "the lease stays");
     }
 
@@ -155,8 +155,8 @@ class LeaseTest {
         machine.put("c", "2");
         machine.reopen();
         assertEquals(List.of(new LeaseInfo(-12, 70, 0), new LeaseInfo(11, 60, 0)), leases().all());
-        assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(leases().keysOf(11)));
-        assertEquals(List.of(), leases().keysOf(-12));
-        assertEquals(List.of(), leases().keysOf(404));
+        assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(Machine.keysOf(leases(), 11)));
+        assertEquals(List.of(), Machine.keysOf(leases(), -12));
+        assertEquals(List.of(), Machine.keysOf(leases(), 404));
     }
 }

@@ -2,6 +2,7 @@ package io.actd.state;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Clock;
@@ -134,6 +135,12 @@ final class Machine implements AutoCloseable {
 
     AlarmResponse alarm(AlarmRequest.Builder alarm) {
         return ok(AlarmResponse.class, apply(command().setAlarm(alarm)));
+    }
+
+    static List<ByteString> keysOf(LeaseBook leases, long leaseId) {
+        var keys = new ArrayList<ByteString>();
+        leases.keysOf(leaseId).forEach(keys::add);
+        return keys;
     }
 
     static InternalRaftRequest.Builder command() {

@@ -91,7 +91,7 @@ class PutAndDeleteTest {
         assertEquals(11, pair("a").getLease());
         machine.put(put("a", "").setIgnoreLease(true).setIgnoreValue(true));
         assertEquals("2", pair("a").getValue().toStringUtf8());
-        assertEquals(List.of(bytes("a")), machine.state().leases().keysOf(11));
+        assertEquals(List.of(bytes("a")), Machine.keysOf(machine.state().leases(), 11));
     }
 
     @Test

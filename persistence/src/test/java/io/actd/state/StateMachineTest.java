@@ -147,7 +147,7 @@ class StateMachineTest {
         assertEquals(model.leases().size(), book.all().size());
         model.leases().forEach((id, ttl) -> {
             assertEquals(new LeaseBook.LeaseInfo(id, ttl, 0), book.find(id));
-            assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(book.keysOf(id)), "lease " + id);
+            assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(Machine.keysOf(book, id)), "lease " + id);
         });
     }
 

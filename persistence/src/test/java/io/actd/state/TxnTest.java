@@ -281,9 +281,9 @@ class TxnTest {
     void leases_follow_the_ops() { // spec P-3, D-4, L-9
         machine.grant(11, 60);
         machine.txn(txn(op(put("a", "1").setLease(11)), op(put("b", "1").setLease(11))));
-        assertEquals(2, machine.state().leases().keysOf(11).size());
+        assertEquals(2, Machine.keysOf(machine.state().leases(), 11).size());
         machine.txn(txn(op(put("a", "2")), op(delete("b"))));
-        assertEquals(List.of(), machine.state().leases().keysOf(11));
+        assertEquals(List.of(), Machine.keysOf(machine.state().leases(), 11));
     }
 
     @Test
