@@ -156,9 +156,12 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                     publishedRevision,
                     revision.revision());
             publishedRevision = revision.revision();
-            if (!audience.isEmpty()) audience.gather(revision, reached);
+            if (audience.isEmpty()) continue;
+            if (revision.isOmitted()) lagAll(before + 1);
+            else audience.gather(revision, reached);
         }
         for (var listener : reached) {
+            if (!listener.listens()) continue;
             if (hasRoom(listener)) deliver(listener);
             else lag(listener, before + 1);
         }
@@ -184,13 +187,17 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         listener.stream.tell(new WatchStream.Lagging(from));
     }
 
+    private void lagAll(long from) {
+        for (var listener : listeners.values()) {
+            if (listener.listens()) lag(listener, from);
+        }
+    }
+
     private void onRestored(long revision) {
         Invariant.check(revision >= toldRevision, "watch-restored-not-back", toldRevision, revision);
         toldRevision = revision;
         if (revision <= publishedRevision) return; // already in the store when the first watch joined
-        for (var listener : listeners.values()) {
-            if (listener.listens()) lag(listener, publishedRevision + 1);
-        }
+        lagAll(publishedRevision + 1);
         publishedRevision = revision;
     }
 

@@ -125,6 +125,16 @@ final class WatchEnvironment implements AutoCloseable {
         return revision;
     }
 
+    /** As {@link #write}, but the hub is told only the revision, as for a large write. */
+    long writeOmitted(Consumer<WriteTxn> changes) {
+        var txn = store.write();
+        changes.accept(txn);
+        long revision = txn.end();
+        unpublished.add(RevisionEvents.omitted(revision));
+        if (publishing) publish();
+        return revision;
+    }
+
     long put(String key, String value) {
         return write(txn -> txn.put(bytes(key), bytes(value), 0));
     }

@@ -50,6 +50,20 @@ class WatchPressureTest {
     }
 
     @Test
+    void revisionWithOmittedEvents_isReadFromHistory() {
+        disk.release();
+        var client = environment.open();
+        client.created(watch("k", "l"));
+        environment.holdBack();
+        environment.puts(1);
+        environment.writeOmitted(txn -> txn.put(WatchEnvironment.bytes("k"), WatchEnvironment.bytes("v"), 0));
+        environment.puts(1);
+        environment.publish();
+        assertExactly(2, 4, client.eventsUpTo(4));
+        client.expectNothing();
+    }
+
+    @Test
     void whatASlowReaderHolds_isBounded() { // spec W-32, faults W12
         var slow = environment.open();
         slow.created(watch("k", "l"));

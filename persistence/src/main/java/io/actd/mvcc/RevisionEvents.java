@@ -7,6 +7,16 @@ import java.util.List;
  * The changes of one revision.
  *
  * @param revision main revision
- * @param events in order of sub revision, without {@code prev_kv}
+ * @param events in order of sub revision, without {@code prev_kv}; empty if they are {@link #omitted}
  */
-public record RevisionEvents(long revision, List<Event> events) {}
+public record RevisionEvents(long revision, List<Event> events) {
+    /** A revision with too many changes to keep in memory. They have to be read from the store's history. */
+    public static RevisionEvents omitted(long revision) {
+        return new RevisionEvents(revision, List.of());
+    }
+
+    /** Whether the events were left out. Every revision has at least one. */
+    public boolean isOmitted() {
+        return events.isEmpty();
+    }
+}
