@@ -216,9 +216,9 @@ public final class Simulation {
         return isSo.getAsBoolean() || !violations.isEmpty();
     }
 
-    private void ledAnew() {
+    private void ledAnew(long leader) {
         calm.ledAnew();
-        liveness.ledAnew();
+        liveness.ledAnew(leader);
     }
 
     private void violated(String what) {
@@ -330,6 +330,7 @@ public final class Simulation {
 
     private void ended(Machine machine, Machine.End how, @Nullable Throwable reason) {
         disturbed(machine);
+        liveness.crashed(machine);
         if (how == Machine.End.REFUSED) {
             refused(machine, reason);
             return;

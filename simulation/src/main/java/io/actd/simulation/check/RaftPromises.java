@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public final class RaftPromises {
     }
 
     private final List<Machine> machines;
-    private final Runnable ledAnew;
+    private final LongConsumer ledAnew;
     private final Consumer<String> violated;
     private final Map<Long, Long> leaders = new TreeMap<>(); // by term
     private final Map<Vote, Long> votes = new HashMap<>();
@@ -40,8 +41,8 @@ public final class RaftPromises {
     private final LogPromises logs;
     private final Map<String, Look> last = new HashMap<>();
 
-    /** @param ledAnew runs for every new leader */
-    public RaftPromises(List<Machine> machines, Runnable ledAnew, Consumer<String> violated) {
+    /** @param ledAnew gets the member ID of every new leader */
+    public RaftPromises(List<Machine> machines, LongConsumer ledAnew, Consumer<String> violated) {
         this.ledAnew = ledAnew;
         this.machines = machines;
         this.violated = violated;
@@ -96,7 +97,7 @@ public final class RaftPromises {
     /** Election Safety (§5.2): there is at most one leader in a term. A member that sends messages as leader counts, too. */
     private void checkLeader(long term, long member) {
         var other = leaders.putIfAbsent(term, member);
-        if (other == null) ledAnew.run();
+        if (other == null) ledAnew.accept(member);
         if (other != null && other != member)
             violated.accept("ELECTION_SAFETY term " + term + " is led by " + Long.toHexString(other) + " and "
                     + Long.toHexString(member));

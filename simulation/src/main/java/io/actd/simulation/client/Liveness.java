@@ -27,6 +27,7 @@ public final class Liveness {
     private List<Machine> majority = List.of();
     private long majoritySince;
     private long lastMissed;
+    private long leader;
 
     /**
      * @param calmSince time since which there was no fault and no start; changes of leader do not count
@@ -51,6 +52,16 @@ public final class Liveness {
         if (majority.contains(machine)) majoritySince = now.getAsLong();
     }
 
+    /**
+     * The process of this member has exited. A member outside the majority may lead, for example until its disk is full: the majority
+     * then needs time for an election.
+     */
+    public void crashed(Machine machine) {
+        if (machine.memberId() != leader) return;
+        leader = 0;
+        majoritySince = now.getAsLong();
+    }
+
     /** Ends the majority; returns the time until all calls to it were answered, 0 if none failed. */
     public long majorityEnds() {
         long neededNanos = Math.max(0, lastMissed - aloneSince());
@@ -59,7 +70,8 @@ public final class Liveness {
     }
 
     /** Another member leads than before. */
-    public void ledAnew() {
+    public void ledAnew(long member) {
+        leader = member;
         long at = now.getAsLong();
         if (isCalm(at)) violated.accept("LEADER_STAYS another leads, nothing was done since " + untouchedSince());
         if (isSettled(at)) violated.accept("LEADER_STAYS another leads, nothing changed since " + aloneSince());

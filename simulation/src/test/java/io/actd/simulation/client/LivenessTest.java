@@ -97,10 +97,10 @@ class LivenessTest {
     @Test
     void leaderThatChanges_isBrokenPromise_onceNothingWasDoneForAWhile() {
         now = CALM - 1;
-        liveness.ledAnew();
+        liveness.ledAnew(one.memberId());
         assertEquals(List.of(), rules);
         now = CALM;
-        liveness.ledAnew();
+        liveness.ledAnew(one.memberId());
         assertEquals(List.of("LEADER_STAYS"), rules);
     }
 
@@ -113,7 +113,7 @@ class LivenessTest {
         assertEquals(List.of(), rules);
         liveness.ended(one, SETTLED, UNKNOWN);
         now = SETTLED;
-        liveness.ledAnew();
+        liveness.ledAnew(one.memberId());
         assertEquals(List.of("LIVENESS_OF_MAJORITY", "LEADER_STAYS"), rules);
     }
 
@@ -126,5 +126,20 @@ class LivenessTest {
         assertEquals(7, liveness.majorityEnds());
         liveness.ended(one, SETTLED, UNKNOWN);
         assertEquals(List.of(), rules);
+    }
+
+    @Test
+    void leaderOutsideTheMajorityCrashes_theMajorityMayElectAnother_once() {
+        liveness.majority(List.of(one));
+        calmSince = Long.MAX_VALUE / 2;
+        liveness.ledAnew(other.memberId());
+        now = SETTLED;
+        liveness.crashed(other);
+        liveness.ledAnew(one.memberId());
+        assertEquals(List.of(), rules);
+        now += Liveness.MAJORITY_WITHIN.toNanos();
+        liveness.crashed(other);
+        liveness.ledAnew(one.memberId());
+        assertEquals(List.of("LEADER_STAYS"), rules);
     }
 }
