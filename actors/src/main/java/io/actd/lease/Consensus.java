@@ -3,6 +3,7 @@ package io.actd.lease;
 import io.actd.door.Proposals;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
+import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -10,7 +11,7 @@ import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.state.Command;
-import java.util.Collection;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -45,22 +46,38 @@ final class Consensus {
         });
     }
 
-    void revoke(long term, long leaseId, Function<Outcome, Lessor.Command> message) {
-        var revoke = LeaseRevokeRequest.newBuilder().setID(leaseId);
-        propose(term, InternalRaftRequest.newBuilder().setLeaseRevoke(revoke), message);
+    /** As {@link #whenApplied}, and everything that was proposed before is applied too. */
+    void whenProposalsApplied(long term, Function<@Nullable Refusal, Lessor.Command> message) {
+        var barrier = InternalRaftRequest.newBuilder().setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance());
+        propose(
+                term,
+                barrier,
+                outcome -> message.apply(outcome instanceof Outcome.Refused refused ? refused.refusal() : null));
     }
 
-    void clearCheckpoint(long term, long leaseId, Function<Outcome, Lessor.Command> message) {
-        var clear = LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint(leaseId, 0));
-        propose(term, InternalRaftRequest.newBuilder().setLeaseCheckpoint(clear), message);
+    void revoke(long term, Lease lease, Function<Outcome, Lessor.Command> message) {
+        var revoke = LeaseRevokeRequest.newBuilder().setID(lease.id);
+        propose(term, requestFor(List.of(lease)).setLeaseRevoke(revoke), message);
+    }
+
+    void clearCheckpoint(long term, Lease lease, Function<Outcome, Lessor.Command> message) {
+        var clear = LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint(lease.id, 0));
+        propose(term, requestFor(List.of(lease)).setLeaseCheckpoint(clear), message);
     }
 
     /** Has no answer: if a checkpoint is lost, the next round records the remaining life again. */
-    void checkpoint(long term, Collection<Lease> leases) {
+    void checkpoint(long term, List<Lease> leases) {
         var checkpoints = LeaseCheckpointRequest.newBuilder();
         for (var lease : leases) checkpoints.addCheckpoints(checkpoint(lease.id, lease.checkpointSeconds));
-        var request = InternalRaftRequest.newBuilder().setLeaseCheckpoint(checkpoints);
-        log.proposeInTerm(term, command(request), outcome -> {});
+        log.proposeInTerm(term, command(requestFor(leases).setLeaseCheckpoint(checkpoints)), outcome -> {});
+    }
+
+    /** A request that affects only these leases, and no later ones with the same IDs. */
+    private InternalRaftRequest.Builder requestFor(List<Lease> leases) {
+        var request = InternalRaftRequest.newBuilder();
+        if (reads.state().members().allows(Feature.LEASE_GRANT_IDS))
+            leases.forEach(lease -> request.addLeaseGrantIds(lease.grantId));
+        return request;
     }
 
     private static LeaseCheckpoint checkpoint(long leaseId, long remainingSeconds) {

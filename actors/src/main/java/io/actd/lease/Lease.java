@@ -7,6 +7,8 @@ import java.util.List;
 final class Lease {
     final long id;
     final long ttlSeconds;
+    /** Tells it from other leases that had or will have the same ID. */
+    final long grantId;
     /** When its life ends; a lease lives at least until then (spec L-2). */
     long expiresAt;
     /**
@@ -20,12 +22,15 @@ final class Lease {
     long checkpointSeconds;
     /** When the remaining life is to be recorded next; valid while it is scheduled. */
     long checkpointAt;
+    /** Commands under way that clear the checkpoint. */
+    int clearsInFlight;
     /** Keep-alives that wait for the revocation (spec L-12). */
     final List<Renewal> waiters = new ArrayList<>(0);
 
-    Lease(long id, long ttlSeconds) {
+    Lease(long id, long ttlSeconds, long grantId) {
         this.id = id;
         this.ttlSeconds = ttlSeconds;
+        this.grantId = grantId;
     }
 
     boolean isExpired(long now) {

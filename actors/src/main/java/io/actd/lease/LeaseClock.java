@@ -49,7 +49,7 @@ final class LeaseClock {
         var clock = new LeaseClock(checkpointMillis);
         var all = new ArrayList<Lease>(known.size());
         for (var info : known) {
-            var lease = new Lease(info.leaseId(), info.ttlSeconds());
+            var lease = new Lease(info.leaseId(), info.ttlSeconds(), info.grantId());
             long seconds = info.remainingSeconds() > 0 ? info.remainingSeconds() : info.ttlSeconds();
             lease.expiresAt = endOf(now, seconds) + extensionMillis;
             lease.checkpointSeconds = info.remainingSeconds();
@@ -96,9 +96,9 @@ final class LeaseClock {
     }
 
     /** Adds a lease that was granted; a lease that is known already begins anew. */
-    void grant(long leaseId, long ttlSeconds, long now) {
+    void grant(long leaseId, long ttlSeconds, long grantId, long now) {
         var before = leases.get(leaseId);
-        var lease = new Lease(leaseId, ttlSeconds);
+        var lease = new Lease(leaseId, ttlSeconds, grantId);
         if (before != null) {
             lease.waiters.addAll(before.waiters);
             remove(leaseId);
@@ -156,11 +156,6 @@ final class LeaseClock {
         checkpointSchedule.add(lease);
     }
 
-    /** Puts off the next checkpoint of this lease by one period. */
-    void postponeCheckpoint(Lease lease, long now) {
-        scheduleCheckpoint(lease, now);
-    }
-
     /** Up to {@code max} leases whose remaining life is to be recorded now (spec L-7). */
     List<Lease> takeCheckpoints(long now, int max) {
         var due = new ArrayList<Lease>();
@@ -171,6 +166,8 @@ final class LeaseClock {
         for (var lease : due) scheduleCheckpoint(lease, now);
         // This dropped leases with little life left from the schedule; their last checkpoint stands.
         due.removeIf(lease -> !checkpointSchedule.contains(lease));
+        // A checkpoint that follows a clear in the log would outlast the renewal that waits for the clear.
+        due.removeIf(lease -> lease.clearsInFlight > 0);
         for (var lease : due) lease.checkpointSeconds = remainingSecondsUp(lease, now);
         return due;
     }

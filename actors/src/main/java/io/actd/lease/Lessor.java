@@ -74,7 +74,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** This member surely leads and has applied everything committed before; or the refusal if that could not be confirmed. */
-    private record Confirmed(long attempt, @Nullable Refusal refusal) implements Command {}
+    private record Confirmed(Object attempt, @Nullable Refusal refusal) implements Command {}
 
     /** Everything that may concern this keep-alive is applied now; or the refusal if that could not be confirmed. */
     private record RenewalSure(Renewal renewal, @Nullable Refusal refusal) implements Command {}
@@ -83,9 +83,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             TimeToLive request, @Nullable Refusal refusal) implements Command {}
 
     /** The recorded remaining life of this lease is cleared, or could not be. */
-    private record CheckpointCleared(Renewal renewal, Outcome outcome) implements Command {}
+    private record CheckpointCleared(Lease lease, Renewal renewal, Outcome outcome) implements Command {}
 
-    private record RevokeEnded(long leadership, long leaseId, Outcome outcome) implements Command {}
+    private record RevokeEnded(Lease lease, Outcome outcome) implements Command {}
 
     private static final int CHECKPOINTS_PER_ROUND = 500;
     private static final int MAX_REVOKING = 100;
@@ -99,8 +99,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final Consensus consensus;
     private final long originNanos;
 
-    /** Counts promotions and demotions, to recognise late answers that belong to an earlier leadership. */
-    private long leadership;
+    /** The term in which this actor was restarted as leader, or zero. Its earlier commands may not be applied yet. */
+    private final long restartedInTerm;
 
     /** Zero unless this member leads. */
     private long leadingTerm;
@@ -110,7 +110,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private boolean confirmed;
 
     private boolean confirming;
-    private long confirmAttempt;
+    /** Identifies the last attempt, also across restarts of this actor. */
+    private Object confirmAttempt = new Object();
+
     private long lastHeardMillis;
 
     /** Requests that wait for leadership to be confirmed, in order. */
@@ -148,6 +150,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
         // After a restart of this actor the Raft role does not send Promoted again.
         var status = member.status();
+        this.restartedInTerm = status.isLeader() ? status.term() : 0;
         if (status.isLeader()) onPromoted(status.term());
     }
 
@@ -214,7 +217,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void onGranted(LeaseChange.Granted granted) {
         metrics.leaseGranted(granted.ttlSeconds());
-        if (clock != null) clock.grant(granted.leaseId(), granted.ttlSeconds(), now());
+        if (clock != null) clock.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), now());
     }
 
     private void onRevoked(long leaseId) {
@@ -235,13 +238,11 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void onPromoted(long term) {
         if (leadingTerm == term) return;
         if (leadingTerm != 0) onDemoted();
-        leadership++;
         leadingTerm = term;
         confirm();
     }
 
     private void onDemoted() {
-        leadership++;
         leadingTerm = 0;
         confirmed = false;
         confirming = false;
@@ -263,8 +264,11 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         confirmed = false;
         if (confirming) return;
         confirming = true;
-        long attempt = ++confirmAttempt;
-        consensus.whenApplied(refusal -> new Confirmed(attempt, refusal));
+        var attempt = new Object();
+        confirmAttempt = attempt;
+        if (clock == null && leadingTerm == restartedInTerm)
+            consensus.whenProposalsApplied(leadingTerm, refusal -> new Confirmed(attempt, refusal));
+        else consensus.whenApplied(refusal -> new Confirmed(attempt, refusal));
     }
 
     private void onConfirmed(Confirmed confirmation) {
@@ -343,21 +347,20 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     /** Proposes revocations up to the limit; each one that ends makes room for the next. */
     private void revokeExpired(LeaseClock leases) {
-        long during = leadership;
         for (var lease : leases.takeExpired(now(), MAX_REVOKING - revoking)) {
             revoking++;
-            long leaseId = lease.id;
-            consensus.revoke(leadingTerm, leaseId, outcome -> new RevokeEnded(during, leaseId, outcome));
+            consensus.revoke(leadingTerm, lease, outcome -> new RevokeEnded(lease, outcome));
         }
     }
 
     private void onRevokeEnded(RevokeEnded ended) {
         revoking--;
         var leases = clock;
-        if (leases == null || ended.leadership() != leadership) return;
+        if (leases == null) return;
         if (ended.outcome() instanceof Outcome.Ok) metrics.leaseExpired();
-        var lease = leases.find(ended.leaseId());
-        if (lease != null) {
+        var lease = ended.lease();
+        // After a new grant or a new promotion, the ID belongs to another object.
+        if (leases.find(lease.id) == lease) {
             switch (ended.outcome()) {
                 // Changed removes the lease as well; if it does not come, the revocation is tried again.
                 case Outcome.Ok ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
@@ -386,7 +389,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         } else if (lease.isExpired(now())) {
             awaitRevocation(lease, renewal);
         } else if (lease.checkpointSeconds > 0) {
-            clearCheckpoint(leases, lease, renewal);
+            clearCheckpoint(lease, renewal);
         } else {
             leases.renew(lease, now());
             metrics.leaseRenewed();
@@ -427,18 +430,18 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
      * Clears the recorded remaining life before the client gets its answer: otherwise the next leader would end the renewed
      * lease too early.
      */
-    private void clearCheckpoint(LeaseClock leases, Lease lease, Renewal renewal) {
-        leases.postponeCheckpoint(lease, now());
-        consensus.clearCheckpoint(leadingTerm, lease.id, outcome -> new CheckpointCleared(renewal, outcome));
+    private void clearCheckpoint(Lease lease, Renewal renewal) {
+        lease.clearsInFlight++;
+        consensus.clearCheckpoint(leadingTerm, lease, outcome -> new CheckpointCleared(lease, renewal, outcome));
     }
 
     private void onCheckpointCleared(CheckpointCleared cleared) {
+        cleared.lease().clearsInFlight--;
         if (cleared.outcome() instanceof Outcome.Refused refused) {
             cleared.renewal().reply().done(refused);
             return;
         }
-        var lease = clock == null ? null : clock.find(cleared.renewal().leaseId());
-        if (lease != null) lease.checkpointSeconds = 0;
+        cleared.lease().checkpointSeconds = 0;
         renew(cleared.renewal());
     }
 
@@ -455,7 +458,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void learn(long leaseId) {
         if (clock == null || clock.find(leaseId) != null) return;
         var info = member.state().leases().find(leaseId);
-        if (info != null) clock.grant(leaseId, info.ttlSeconds(), now());
+        if (info != null) clock.grant(leaseId, info.ttlSeconds(), info.grantId(), now());
     }
 
     // ---- questions

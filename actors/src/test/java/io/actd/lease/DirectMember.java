@@ -17,10 +17,12 @@ import io.actd.member.MemberApi;
 import io.actd.member.MemberEnd;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
@@ -167,6 +169,12 @@ public final class DirectMember implements MemberApi, AutoCloseable {
     public synchronized Outcome run(InternalRaftRequest.Builder request) {
         return apply(Command.of(request.setHeader(RequestHeader.newBuilder().setID(nextRequestId()))
                 .build()));
+    }
+
+    /** Raises the cluster version to that of this build. */
+    void enableAllFeatures() {
+        var version = ClusterVersionSetRequest.newBuilder().setVer(ServerVersion.CURRENT.toString());
+        run(InternalRaftRequest.newBuilder().setClusterVersionSet(version));
     }
 
     /** From now on this member and another one are the voters. */

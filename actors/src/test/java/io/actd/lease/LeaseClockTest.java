@@ -30,7 +30,7 @@ class LeaseClockTest {
             switch (random.nextInt(4)) {
                 case 0 -> {
                     long ttl = 1L + random.nextInt(20);
-                    clock.grant(id, ttl, now);
+                    clock.grant(id, ttl, 0, now);
                     ends.put(id, now + 1 + ttl * 1000);
                 }
                 case 1 -> {
@@ -65,7 +65,7 @@ class LeaseClockTest {
     @Test
     void fewLeases_areNotSpread() { // spec L-6
         var infos = LongStream.range(0, 999)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
         var clock = LeaseClock.promoted(infos, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(999, clock.takeExpired(11_001, 10_000).size());
@@ -75,7 +75,7 @@ class LeaseClockTest {
     void manyLeases_areSpreadAfterAPromotion_noneEarly() { // spec L-6, faults L9
         int count = 100_000;
         var infos = LongStream.range(0, count)
-                .mapToObj(id -> new LeaseInfo(id, 10, 0))
+                .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
         var clock = LeaseClock.promoted(infos, 0, 1000, CHECKPOINT_MILLIS);
         assertEquals(0, clock.takeExpired(11_000, count).size());
@@ -93,7 +93,7 @@ class LeaseClockTest {
     void grantsAndRevocations_leaveNothing() { // faults L6
         var clock = new LeaseClock(CHECKPOINT_MILLIS);
         for (long id = 0; id < 200_000; id++) {
-            clock.grant(id, 9_000_000_000L, id);
+            clock.grant(id, 9_000_000_000L, 0, id);
             if (id >= 10) clock.remove(id - 10);
         }
         assertEquals(10, clock.size());
@@ -107,10 +107,10 @@ class LeaseClockTest {
         long now = 0;
         long recorded = 0;
         for (int term = 0; term < 10; term++) {
-            var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 3, recorded)), now, 1000, 500);
+            var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
             assertEquals(List.of(), clock.takeExpired(now + 3000, 10));
             assertEquals(1, clock.takeExpired(now + 4001, 10).size());
-            var again = LeaseClock.promoted(List.of(new LeaseInfo(1, 3, recorded)), now, 1000, 500);
+            var again = LeaseClock.promoted(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
             recorded = again.takeCheckpoints(now + 500, 10).getFirst().checkpointSeconds;
             now += 600;
         }
@@ -118,7 +118,7 @@ class LeaseClockTest {
 
     @Test
     void recordedLife_doesNotGrowByWhatAPromotionPutOnTop() { // spec L-6, L-7, faults L2
-        var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 60, 10)), 0, 1000, 500);
+        var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
         assertEquals(10, clock.takeCheckpoints(500, 10).getFirst().checkpointSeconds);
         assertEquals(10, clock.takeCheckpoints(1001, 10).getFirst().checkpointSeconds);
         assertEquals(9, clock.takeCheckpoints(2001, 10).getFirst().checkpointSeconds);
@@ -126,7 +126,7 @@ class LeaseClockTest {
 
     @Test
     void recordedLife_isTheWholeOneAgain_afterARenewal() { // spec L-7
-        var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 60, 10)), 0, 1000, 500);
+        var clock = LeaseClock.promoted(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
         var lease = clock.find(1);
         assertNotNull(lease);
         clock.renew(lease, 100);
@@ -136,7 +136,7 @@ class LeaseClockTest {
     @Test
     void keepAlives_keepTheirPlaceUntilItComesUp() {
         var clock = new LeaseClock(CHECKPOINT_MILLIS);
-        clock.grant(1, 10, 0);
+        clock.grant(1, 10, 0, 0);
         var lease = clock.find(1);
         for (long now = 0; now < 100_000 && lease != null; now += 10) {
             assertEquals(0, clock.takeExpired(now, 10).size());

@@ -255,4 +255,69 @@ class LessorLeadershipTest {
         environment.passSeconds(12);
         assertFalse(environment.exists(1));
     }
+
+    @Test
+    void checkpointDueWhileAClearIsUnderWay_doesNotOutlastTheRenewal() { // spec L-2, L-7
+        environment.promote(2);
+        environment.grant(1, 2000);
+        environment.passSeconds(301);
+        environment.member.holdProposals(); // a slow disk
+        var keepAlive = environment.keepAliveLater(1);
+        environment.passSeconds(302);
+        environment.member.releaseProposals();
+        assertEquals(
+                2000,
+                LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+        environment.demote(3);
+        environment.promote(4);
+        assertEquals(2001, environment.timeToLive(1).getTTL());
+    }
+
+    @Test
+    void expiryUnderWay_sparesANewLeaseWithTheSameId() { // spec L-2
+        environment.member.enableAllFeatures();
+        environment.promote(2);
+        environment.grant(1, 5);
+        environment.member.holdProposals();
+        environment.passSeconds(6);
+        environment.revoke(1);
+        environment.grant(1, 60);
+        environment.member.releaseProposals();
+        environment.passSeconds(59);
+        assertTrue(environment.exists(1));
+        environment.passSeconds(2);
+        assertFalse(environment.exists(1));
+    }
+
+    @Test
+    void checkpointUnderWay_sparesANewLeaseWithTheSameId() { // spec L-2, L-7
+        environment.member.enableAllFeatures();
+        environment.promote(2);
+        environment.grant(1, 1000);
+        environment.member.holdProposals();
+        environment.passSeconds(301);
+        environment.revoke(1);
+        environment.grant(1, 1000);
+        environment.member.releaseProposals();
+        environment.demote(3);
+        environment.promote(4);
+        assertEquals(1001, environment.timeToLive(1).getTTL());
+    }
+
+    @Test
+    void lessorRestartsWithAnExpiryUnderWay_doesNotRenewThatLease() { // spec L-2
+        environment.promote(2);
+        environment.grant(1, 5);
+        environment.grant(2, 60);
+        environment.member.holdProposals();
+        environment.passSeconds(6);
+        environment.lessor.tell(new Lessor.KeepAlive(2, outcome -> {
+            throw new IllegalStateException("restarts the lessor");
+        }));
+        var keepAlive = environment.keepAliveLater(1);
+        environment.settle();
+        environment.member.releaseProposals();
+        assertEquals(
+                0, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+    }
 }

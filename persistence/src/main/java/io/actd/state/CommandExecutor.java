@@ -58,9 +58,11 @@ final class CommandExecutor {
         if (command.hasTxn()) return txns.write(command.getTxn());
         if (command.hasDeleteRange()) return kv.deleteRange(command.getDeleteRange());
         if (command.hasCompaction()) return kv.compact(command.getCompaction());
-        if (command.hasLeaseGrant()) return leases.grant(command.getLeaseGrant());
-        if (command.hasLeaseRevoke()) return leases.revoke(command.getLeaseRevoke());
-        if (command.hasLeaseCheckpoint()) return leases.checkpoint(command.getLeaseCheckpoint());
+        if (command.hasLeaseGrant())
+            return leases.grant(command.getLeaseGrant(), command.getHeader().getID());
+        if (command.hasLeaseRevoke()) return leases.revoke(command.getLeaseRevoke(), command.getLeaseGrantIdsList());
+        if (command.hasLeaseCheckpoint())
+            return leases.checkpoint(command.getLeaseCheckpoint(), command.getLeaseGrantIdsList());
         if (command.hasAlarm()) return alarms.execute(command.getAlarm(), headers, store);
         if (command.hasClusterMemberAttrSet()) return cluster.publish(command.getClusterMemberAttrSet());
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());

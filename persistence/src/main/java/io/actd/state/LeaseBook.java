@@ -9,8 +9,9 @@ public interface LeaseBook {
     /**
      * @param ttlSeconds granted
      * @param remainingSeconds last checkpoint, 0 if none (spec L-7)
+     * @param grantId tells this lease from an earlier one with the same ID; 0 if it was granted without one
      */
-    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds) {}
+    record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {}
 
     @Nullable
     LeaseInfo find(long leaseId);

@@ -4,7 +4,7 @@ package io.actd.state;
 public sealed interface LeaseChange {
     long leaseId();
 
-    record Granted(long leaseId, long ttlSeconds) implements LeaseChange {}
+    record Granted(long leaseId, long ttlSeconds, long grantId) implements LeaseChange {}
 
     record Revoked(long leaseId) implements LeaseChange {}
 

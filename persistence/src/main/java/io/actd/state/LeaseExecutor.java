@@ -37,24 +37,25 @@ final class LeaseExecutor {
     }
 
     /** The proposer chose the id and the life (spec L-2); id 0 means none and can not be granted. */
-    Done grant(LeaseGrantRequest request) {
+    Done grant(LeaseGrantRequest request, long requestId) {
         long leaseId = request.getID();
         if (leaseId == 0) return Done.refused(Refusal.LEASE_NOT_FOUND);
         if (request.getTTL() > MAX_TTL_SECONDS) return Done.refused(Refusal.LEASE_TTL_TOO_LARGE);
         if (leases.exists(leaseId)) return Done.refused(Refusal.LEASE_EXISTS);
         long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : ownMinTtlSeconds, request.getTTL());
-        leases.grant(leaseId, ttlSeconds);
+        long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) ? requestId : 0;
+        leases.grant(leaseId, ttlSeconds, grantId);
         var response = LeaseGrantResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))
                 .setID(leaseId)
                 .setTTL(ttlSeconds);
-        return Done.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds));
+        return Done.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
     }
 
     /** Deletes the keys at one revision in ascending order, then the lease (spec L-4, R-10). */
-    Done revoke(LeaseRevokeRequest request) {
+    Done revoke(LeaseRevokeRequest request, List<Long> grantIds) {
         long leaseId = request.getID();
-        if (!leases.exists(leaseId)) return Done.refused(Refusal.LEASE_NOT_FOUND);
+        if (!exists(leaseId, grantIds, 0)) return Done.refused(Refusal.LEASE_NOT_FOUND);
         var keys = leases.keysOf(leaseId);
         RevisionEvents events = null;
         if (keys.iterator().hasNext()) {
@@ -71,14 +72,25 @@ final class LeaseExecutor {
     }
 
     /** Unknown leases are passed over: they were revoked while the checkpoint was on its way. */
-    Done checkpoint(LeaseCheckpointRequest request) {
+    Done checkpoint(LeaseCheckpointRequest request, List<Long> grantIds) {
         var changes = new ArrayList<LeaseChange>();
-        for (LeaseCheckpoint checkpoint : request.getCheckpointsList()) {
-            if (leases.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL())) {
+        for (int i = 0; i < request.getCheckpointsCount(); i++) {
+            LeaseCheckpoint checkpoint = request.getCheckpoints(i);
+            if (exists(checkpoint.getID(), grantIds, i)
+                    && leases.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL())) {
                 changes.add(new LeaseChange.Checkpointed(checkpoint.getID(), checkpoint.getRemainingTTL()));
             }
         }
         var response = LeaseCheckpointResponse.newBuilder().setHeader(headers.at(store.revision()));
         return Done.answered(response.build()).with(List.copyOf(changes));
+    }
+
+    /**
+     * Whether the lease exists and is the one that the command means. A client may revoke a lease and grant the same ID again while
+     * the leader's expiry or checkpoint of the old lease is on its way into the log.
+     */
+    private boolean exists(long leaseId, List<Long> grantIds, int position) {
+        var lease = leases.find(leaseId);
+        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId());
     }
 }

@@ -23,16 +23,18 @@ final class LeaseTable implements LeaseBook {
     private static final class Holder {
         final long leaseId;
         final long ttlSeconds;
+        final long grantId;
         volatile long remainingSeconds;
 
-        Holder(long leaseId, long ttlSeconds, long remainingSeconds) {
+        Holder(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
             this.leaseId = leaseId;
             this.ttlSeconds = ttlSeconds;
+            this.grantId = grantId;
             this.remainingSeconds = remainingSeconds;
         }
 
         LeaseInfo info() {
-            return new LeaseInfo(leaseId, ttlSeconds, remainingSeconds);
+            return new LeaseInfo(leaseId, ttlSeconds, remainingSeconds, grantId);
         }
     }
 
@@ -52,7 +54,8 @@ final class LeaseTable implements LeaseBook {
         var table = new LeaseTable(backend);
         Rows.each(backend, Bucket.LEASE, (key, value) -> {
             var row = Rows.parse(Lease.parser(), value, Bucket.LEASE);
-            table.leases.put(row.getID(), new Holder(row.getID(), row.getTTL(), row.getRemainingTTL()));
+            table.leases.put(
+                    row.getID(), new Holder(row.getID(), row.getTTL(), row.getRemainingTTL(), row.getGrantId()));
         });
         return table;
     }
@@ -86,8 +89,8 @@ final class LeaseTable implements LeaseBook {
         return leases.containsKey(leaseId);
     }
 
-    void grant(long leaseId, long ttlSeconds) {
-        store(new Holder(leaseId, ttlSeconds, 0));
+    void grant(long leaseId, long ttlSeconds, long grantId) {
+        store(new Holder(leaseId, ttlSeconds, 0, grantId));
     }
 
     /** Records how much life is left; 0 clears that (spec L-7). False if there is no such lease. */
@@ -131,6 +134,7 @@ final class LeaseTable implements LeaseBook {
                 .setID(holder.leaseId)
                 .setTTL(holder.ttlSeconds)
                 .setRemainingTTL(holder.remainingSeconds)
+                .setGrantId(holder.grantId)
                 .build();
         backend.put(Bucket.LEASE, Rows.uint64(holder.leaseId), row.toByteArray());
     }

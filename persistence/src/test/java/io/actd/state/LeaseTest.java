@@ -51,7 +51,7 @@ class LeaseTest {
         assertEquals(Machine.HEADERS.at(1), response.getHeader());
         assertEquals("", response.getError());
         assertNull(applied.events());
-        assertEquals(List.of(new LeaseChange.Granted(11, 60)), applied.leaseChanges());
+        assertEquals(List.of(new LeaseChange.Granted(11, 60, 0)), applied.leaseChanges());
     }
 
     @Test
@@ -73,7 +73,7 @@ class LeaseTest {
                 "too large comes first");
         assertEquals(Refusal.LEASE_NOT_FOUND, refusal(machine.apply(Machine.grantCommand(0, 10))));
         machine.grant(4, 10);
-        assertEquals(List.of(new LeaseInfo(-3, 10, 0), new LeaseInfo(4, 10, 0)), leases().all());
+        assertEquals(List.of(new LeaseInfo(-3, 10, 0, 0), new LeaseInfo(4, 10, 0, 0)), leases().all());
     }
 
     @Test
@@ -136,9 +136,9 @@ class LeaseTest {
         var applied = checkpoint(11, 400);
         assertEquals(List.of(new LeaseChange.Checkpointed(11, 400)), applied.leaseChanges());
         machine.reopen();
-        assertEquals(new LeaseInfo(11, 600, 400), leases().find(11));
+        assertEquals(new LeaseInfo(11, 600, 400, 0), leases().find(11));
         checkpoint(11, 0);
-        assertEquals(new LeaseInfo(11, 600, 0), leases().find(11));
+        assertEquals(new LeaseInfo(11, 600, 0, 0), leases().find(11));
         assertEquals(List.of(), checkpoint(404, 3).leaseChanges());
     }
 
@@ -154,7 +154,7 @@ class LeaseTest {
         machine.put(put("c", "1").setLease(11));
         machine.put("c", "2");
         machine.reopen();
-        assertEquals(List.of(new LeaseInfo(-12, 70, 0), new LeaseInfo(11, 60, 0)), leases().all());
+        assertEquals(List.of(new LeaseInfo(-12, 70, 0, 0), new LeaseInfo(11, 60, 0, 0)), leases().all());
         assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(Machine.keysOf(leases(), 11)));
         assertEquals(List.of(), Machine.keysOf(leases(), -12));
         assertEquals(List.of(), Machine.keysOf(leases(), 404));

@@ -146,7 +146,7 @@ class StateMachineTest {
         var book = machine.state().leases();
         assertEquals(model.leases().size(), book.all().size());
         model.leases().forEach((id, ttl) -> {
-            assertEquals(new LeaseBook.LeaseInfo(id, ttl, 0), book.find(id));
+            assertEquals(new LeaseBook.LeaseInfo(id, ttl, 0, 0), book.find(id));
             assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(Machine.keysOf(book, id)), "lease " + id);
         });
     }

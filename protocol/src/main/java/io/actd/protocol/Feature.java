@@ -18,7 +18,9 @@ public enum Feature {
     /** Members tell each other the hashes of their stores, and give theirs to one whose store is corrupt. */
     STORES_COMPARED("0.1.0"),
     /** A leader recognizes a proposal that another member passed on before and says again. */
-    PROPOSALS_REPEATED("0.1.0");
+    PROPOSALS_REPEATED("0.1.0"),
+    /** An expiry or a checkpoint names the grant that it is for, and does not affect a later lease with the same ID. */
+    LEASE_GRANT_IDS("0.1.0");
 
     private final String since;
 
@@ -28,6 +30,7 @@ public enum Feature {
     }
 
     /** From 1 on. */
+    @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
     public int level() {
         return ordinal() + 1;
     }

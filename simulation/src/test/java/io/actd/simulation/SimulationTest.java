@@ -54,6 +54,8 @@ class SimulationTest {
             Plan.mixed(1795298027938L, 3), // track record: of two voters the one that led left while the other was down
             Plan.mixed(1795344202301L, 1), // WglCheckerTest: too many writes of unknown outcome for the search
             Plan.mixed(3016551, 3), // ArrivalTest: a disk put back to before it joined waited for a place for ever
+            Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
+            Plan.mixed(3014882, 3), // LivenessTest: the leader had the lasting fault, and crashed late
             Plan.mixed(9230, 3)); // of the simulation: a call still under way at the end was not in the history
 
     @Tag("soak")
