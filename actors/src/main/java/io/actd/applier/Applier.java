@@ -42,7 +42,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     static final long FLUSH_BYTES = 1 << 20;
 
     /** Entries applied before their answers are sent, so that the first clients of a large batch wait less. */
-    private static final int ANSWER_EVERY = 64;
+    private static final int BATCH_ENTRIES = 64;
+    /** Bytes of entries and their rows after which a batch ends sooner. This bounds the events and the rows between two checks of the buffer. */
+    private static final long BATCH_BYTES = 1 << 20;
 
     public sealed interface Command {}
 
@@ -94,9 +96,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private final Memory.Share unflushed;
     private final ActorRef<StoreKeeper.Command> keeper;
     private final ActorRef<StoreKeeper.Flushed> flushed;
-    private final ArrayDeque<Apply> paused = new ArrayDeque<>();
+    private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
-    private final List<Applied> answered = new ArrayList<>();
     /** The store that replaces a corrupt one as soon as the entries sent here reach its mark. */
     private @Nullable ReceivedStore successor;
 
@@ -142,17 +143,19 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void onApply(Apply apply) {
-        paused.add(apply);
+        committed.addAll(apply.entries());
         succeed();
-        applyPaused();
+        applyCommitted();
     }
 
-    private void applyPaused() {
-        while (!paused.isEmpty() && !bufferIsFull() && !state.isCorrupt()) {
-            var entries = paused.remove().entries();
-            // The store that replaced a corrupt one may already contain the first of these entries.
-            long held = state.appliedIndex() - entries.getFirst().index() + 1;
-            if (held < entries.size()) applyAll(entries.subList((int) held, entries.size()));
+    private void applyCommitted() {
+        // The store that replaced a corrupt one may already contain the first of these entries.
+        while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
+        while (!committed.isEmpty() && !bufferIsFull() && !state.isCorrupt()) {
+            applyBatch();
+            releaseReads();
+            unflushed.hold(state.bufferedBytes());
+            if (unflushed.heldBytes() > FLUSH_BYTES) flush();
         }
     }
 
@@ -160,27 +163,25 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         return flushUnderWay && unflushed.isFull();
     }
 
-    private void applyAll(List<Entry> entries) {
-        for (int from = 0; from < entries.size(); from += ANSWER_EVERY) {
-            applySome(entries.subList(from, Math.min(from + ANSWER_EVERY, entries.size())));
-        }
-        releaseReads();
-        unflushed.hold(state.bufferedBytes());
-        if (unflushed.heldBytes() > FLUSH_BYTES) flush();
-    }
-
     /** Applies entries, publishes their events, then answers clients: a new watch never misses an answered write (W-5). */
-    private void applySome(List<Entry> entries) {
+    private void applyBatch() {
         List<RevisionEvents> events = new ArrayList<>();
         List<LeaseChange> leaseChanges = new ArrayList<>();
+        List<Runnable> replies = new ArrayList<>();
         Membership changed = null;
         long begun = clock.nanoTime();
-        for (var entry : entries) {
+        // A small entry can write much, by a DeleteRange or by ignore_value, so its rows count too.
+        long endBytes = state.store().writtenBytes() + BATCH_BYTES;
+        for (int i = 0;
+                i < BATCH_ENTRIES && !committed.isEmpty() && state.store().writtenBytes() < endBytes;
+                i++) {
+            var entry = committed.remove();
+            endBytes -= entry.payload().bytes().length;
             var applied = state.apply(entry);
             begun = timed(applied, begun);
             if (applied.requestId() != 0) {
-                answered.add(applied);
                 parts.metrics().applied(applied.requestId(), entry.index());
+                prepareReply(applied, replies);
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
@@ -191,15 +192,20 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         if (changed != null) membership = changed;
         if (!events.isEmpty()) parts.watchHub().tell(new WatchHub.Published(events));
         if (!leaseChanges.isEmpty()) parts.lessor().tell(new Lessor.Changed(leaseChanges));
-        parts.owner().tell(new AppliedTo(entries.getLast().index(), changed));
-        for (var applied : answered) {
-            if (applied.outcome() != null) pending.complete(applied.requestId(), applied.outcome());
-        }
-        answered.clear();
-        if (entries.getLast().term() > term) {
-            term = entries.getLast().term();
+        parts.owner().tell(new AppliedTo(state.appliedIndex(), changed));
+        replies.forEach(Runnable::run);
+        if (state.appliedTerm() > term) {
+            term = state.appliedTerm();
             parts.owner().tell(new TermBegun(term));
         }
+    }
+
+    /** Only a member whose client waits reads anything for a response. */
+    private void prepareReply(Applied applied, List<Runnable> replies) {
+        var outcome = applied.outcome();
+        var reply = outcome == null ? null : pending.remove(applied.requestId());
+        if (outcome == null || reply == null) return;
+        replies.add(applied.deferred() == null ? () -> reply.done(outcome) : reply.prepare(applied.deferred()));
     }
 
     /** Reports how long this command took; returns the present time. */
@@ -212,7 +218,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     private void onInstall(ReceivedStore store) {
-        paused.clear();
+        committed.clear();
         dropSuccessorFor(store);
         successor = null;
         install(store);
@@ -222,7 +228,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         dropSuccessorFor(store);
         successor = store;
         succeed();
-        applyPaused();
+        applyCommitted();
     }
 
     private void dropSuccessorFor(ReceivedStore store) {
@@ -233,10 +239,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     private void succeed() {
         var next = successor;
         if (next == null) return;
-        long committed = paused.isEmpty()
-                ? state.appliedIndex()
-                : paused.getLast().entries().getLast().index();
-        if (next.state().mark().index() > committed) return;
+        long commitIndex =
+                committed.isEmpty() ? state.appliedIndex() : committed.getLast().index();
+        if (next.state().mark().index() > commitIndex) return;
         successor = null;
         install(next);
     }
@@ -283,7 +288,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         unflushed.hold(state.bufferedBytes());
         parts.owner().tell(new StoreDurable(flushed.mark()));
         if (unflushed.heldBytes() > FLUSH_BYTES) flush();
-        applyPaused();
+        applyCommitted();
     }
 
     private void flush() {

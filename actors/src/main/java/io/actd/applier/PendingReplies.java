@@ -66,12 +66,18 @@ public final class PendingReplies {
 
     /** Answers this request, if it still waits here. */
     public void complete(long requestId, Outcome outcome) {
+        var reply = remove(requestId);
+        if (reply != null) reply.done(outcome);
+    }
+
+    /** Returns the reply of a request that still waits here, which the caller must then complete; else null. */
+    @Nullable
+    Reply remove(long requestId) {
         var pending = byRequestId.remove(requestId);
-        if (pending != null) {
-            size.decrementAndGet();
-            memory.free(pending.heldBytes);
-            pending.reply.done(outcome);
-        }
+        if (pending == null) return null;
+        size.decrementAndGet();
+        memory.free(pending.heldBytes);
+        return pending.reply;
     }
 
     /** Notes the term in which this command was handed to the Raft rules; 0: it is not handed to them now. */

@@ -25,12 +25,14 @@ public final class Memory {
         REQUESTS(5, 256),
         /** In HTTP/2 connections: the metadata of open calls, requests not read yet, and short answers not sent yet. */
         CONNECTIONS(5, 256),
+        /** Requests of unary calls that wait for their response, for example for a read index. */
+        CALLS(4, 256),
         /** Commands taken from clients and not answered yet. */
         PROPOSALS(10, 256),
         /** Messages to other members that have not left this process. */
         PEERS(5, 128),
         /** Rows that are applied and not yet durable in the store. */
-        STORE(12, 32),
+        STORE(8, 64),
         /** Answers to clients on their way to the socket. */
         REPLIES(12, 512),
         /** Events that wait for slow watchers. */
@@ -105,8 +107,43 @@ public final class Memory {
             heldBytes.set(allBytes);
         }
 
+        /** Returns a reservation of 0 bytes. */
+        public Reservation reserve() {
+            return new Reservation(this);
+        }
+
         public boolean isFull() {
             return heldBytes.get() >= limitBytes();
+        }
+    }
+
+    /** Bytes that one owner has taken from a {@link Share}. Closing it returns them, and may be repeated. Thread-safe. */
+    public static final class Reservation implements AutoCloseable {
+        private final Share share;
+        private long bytes;
+        private boolean closed;
+
+        private Reservation(Share share) {
+            this.share = share;
+        }
+
+        /** Holds this many bytes in total. False, and nothing changes, if it is closed or the share has no room for the increase. */
+        public synchronized boolean tryResize(long newBytes) {
+            if (closed) return false;
+            if (newBytes <= bytes) share.free(bytes - newBytes);
+            else if (!share.tryTake(newBytes - bytes)) return false;
+            bytes = newBytes;
+            return true;
+        }
+
+        public synchronized long bytes() {
+            return bytes;
+        }
+
+        @Override
+        public synchronized void close() {
+            tryResize(0);
+            closed = true;
         }
     }
 
@@ -117,6 +154,11 @@ public final class Memory {
 
     private Memory(long heapBytes, IntSupplier members) {
         for (var holder : Holder.values()) shares.put(holder, new Share(holder.limitBytes(heapBytes), members));
+    }
+
+    /** A share without a limit, for memory that its user bounds in another way. */
+    public static Share unlimited() {
+        return new Share(Long.MAX_VALUE, () -> 1);
     }
 
     /** For a member that has a heap of this size to itself. */

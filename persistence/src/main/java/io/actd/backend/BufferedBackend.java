@@ -9,6 +9,7 @@ import io.actd.environment.engine.WriteBatch;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -124,15 +125,38 @@ public final class BufferedBackend implements AutoCloseable {
         return UNHASHED_META.contains(new String(key, US_ASCII));
     }
 
-    /** Bytes waiting to be flushed. */
+    /** Bytes of heap that the rows waiting to be flushed take. */
     public long bufferedBytes() {
-        var seen = layers;
-        return seen.pending.bytes() + (seen.flushing == null ? 0 : seen.flushing.layer.bytes());
+        return sum(Layer::heapBytes);
     }
 
     /** Engine size plus what is buffered. */
     public long sizeBytes() {
-        return engine.sizeBytes() + bufferedBytes();
+        return engine.sizeBytes() + sum(Layer::bytes);
+    }
+
+    private long sum(ToLongFunction<Layer> bytes) {
+        var seen = layers;
+        return bytes.applyAsLong(seen.pending) + (seen.flushing == null ? 0 : bytes.applyAsLong(seen.flushing.layer));
+    }
+
+    /**
+     * Moves the buffered revisions to the engine in the middle of a command, so that a large command needs no large buffer. They
+     * are {@link Backend#stage staged}: a crash before the next flush still loses the whole command. The caller must buffer at least
+     * one more revision before that flush. Writer thread; blocking I/O.
+     */
+    public void spill() {
+        var underWay = layers.flushing;
+        if (underWay != null) underWay.run();
+        var revisions = new WriteBatch();
+        var others = new Layer();
+        for (var row : layers.pending.toBatch().rows()) {
+            if (row.bucket() == Bucket.KEY) revisions.rows().add(row);
+            else others.put(row.bucket(), row.key(), row.value() == null ? Layer.DELETED : row.value());
+        }
+        if (revisions.isEmpty() || !engine.stage(revisions)) return;
+        failpoints.hit("backend-after-spill");
+        layers = new Layers(others, null);
     }
 
     /** As {@link Backend#reclaim}. Blocking I/O. */

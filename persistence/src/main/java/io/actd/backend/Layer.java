@@ -25,7 +25,9 @@ final class Layer {
     static final byte[] DELETED = new byte[0];
 
     private static final int ROW_OVERHEAD_BYTES = 8;
+    private static final int ROW_HEAP_BYTES = 80;
     private final Map<Bucket, Rows> buckets = new EnumMap<>(Bucket.class);
+    private final AtomicLong rowCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean empty = true;
 
@@ -71,6 +73,7 @@ final class Layer {
         long added = size(key, value);
         var replaced = rows(bucket).put(key, value);
         if (replaced != null) added -= size(key, replaced);
+        else rowCount.setRelease(rowCount.getPlain() + 1);
         bytes.setRelease(bytes.getPlain() + added);
     }
 
@@ -98,6 +101,11 @@ final class Layer {
 
     boolean isEmpty() {
         return empty;
+    }
+
+    /** The heap that the rows take, including their {@link WriteBatch} during a flush. */
+    long heapBytes() {
+        return bytes() + ROW_HEAP_BYTES * rowCount.getAcquire();
     }
 
     long bytes() {

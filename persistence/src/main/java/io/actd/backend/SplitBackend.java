@@ -73,6 +73,8 @@ public final class SplitBackend implements Backend {
     private final Failpoints failpoints;
     private final AtomicLong writesBegun = new AtomicLong();
     private volatile Watermark watermark;
+    /** The newest revision that {@link #get} and {@link #scan} find: the watermark, or a {@link #stage staged} row beyond it. */
+    private volatile Watermark readable;
 
     // Guarded by this.
     private boolean mayHaveLeftovers;
@@ -84,6 +86,7 @@ public final class SplitBackend implements Backend {
         this.failpoints = failpoints;
         this.mayHaveLeftovers = !prefilled;
         this.watermark = Watermark.read(main);
+        this.readable = watermark;
     }
 
     /**
@@ -144,17 +147,17 @@ public final class SplitBackend implements Backend {
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         if (bucket != Bucket.KEY) return main.get(bucket, key);
-        return watermark.covers(key) ? revisions.get(bucket, key) : null;
+        return readable.covers(key) ? revisions.get(bucket, key) : null;
     }
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-        return bucket == Bucket.KEY ? revisions.scan(bucket, from, watermark.limit(to)) : main.scan(bucket, from, to);
+        return bucket == Bucket.KEY ? revisions.scan(bucket, from, readable.limit(to)) : main.scan(bucket, from, to);
     }
 
     @Override
     public void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
-        if (bucket == Bucket.KEY) revisions.forEach(bucket, from, watermark.limit(to), rows);
+        if (bucket == Bucket.KEY) revisions.forEach(bucket, from, readable.limit(to), rows);
         else main.forEach(bucket, from, to, rows);
     }
 
@@ -205,7 +208,16 @@ public final class SplitBackend implements Backend {
         failpoints.hit("backend-after-revisions");
         if (!ofMain.isEmpty() || syncsEarlier) main.write(ofMain, sync);
         watermark = next;
+        if (!readable.covers(newest)) readable = next;
         unsynced = !sync;
+    }
+
+    @Override
+    public synchronized boolean stage(WriteBatch rows) {
+        if (mayHaveLeftovers) removeLeftovers();
+        revisions.write(rows, true);
+        readable = new Watermark(rows.rows().getLast().key(), true);
+        return true;
     }
 
     private boolean removesNewest(WriteBatch batch) {

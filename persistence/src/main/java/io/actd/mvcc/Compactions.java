@@ -18,6 +18,7 @@ final class Compactions {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
     private static final int KEPT_HASHES = 10;
+    static final int MAX_UNFINISHED = 100;
 
     private final BufferedBackend backend;
     private final Deque<PhysicalCompaction> unfinished = new ArrayDeque<>();
@@ -29,6 +30,11 @@ final class Compactions {
 
     synchronized void add(PhysicalCompaction compaction) {
         unfinished.addLast(compaction);
+    }
+
+    /** Removes the newest waiting compaction if too many wait; true if it did. */
+    synchronized boolean dropLastIfFull() {
+        return unfinished.size() >= MAX_UNFINISHED && unfinished.pollLast() != null;
     }
 
     /** The oldest unfinished one, once its acceptance, and so every row it may remove, is flushed. */

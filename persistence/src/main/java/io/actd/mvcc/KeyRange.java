@@ -22,6 +22,16 @@ public record KeyRange(ByteString key, ByteString end) {
         return end.equals(OPEN);
     }
 
+    /** The part of this range above one of its keys. Not for a single key. */
+    public KeyRange after(ByteString member) {
+        return new KeyRange(member.concat(OPEN), end);
+    }
+
+    /** The part of this range below one of its keys, which must not be its first possible key. */
+    KeyRange before(ByteString member) {
+        return new KeyRange(key, member);
+    }
+
     public boolean contains(ByteString candidate) {
         if (isSingle()) return key.equals(candidate);
         var order = ByteString.unsignedLexicographicalComparator();

@@ -26,17 +26,21 @@ final class KeySlice {
      * or went since then.
      */
     long count(long revision) {
+        return count(ReadRevision.of(revision));
+    }
+
+    long count(ReadRevision revision) {
         return count(root, from, to, revision);
     }
 
-    private static long count(KeyNode node, byte @Nullable [] from, byte @Nullable [] to, long revision) {
-        if (from == null && to == null && node.changed <= revision) return node.live;
+    private static long count(KeyNode node, byte @Nullable [] from, byte @Nullable [] to, ReadRevision revision) {
+        if (from == null && to == null && node.changed <= revision.complete()) return node.live;
         long count = 0;
         switch (node) {
             case Leaf leaf -> {
                 int end = to == null ? leaf.size() : leaf.from(to);
                 for (int i = from == null ? 0 : leaf.from(from); i < end; i++) {
-                    if (leaf.history(i).isLiveAt(revision)) count++;
+                    if (revision.liveIn(leaf.history(i)) >= 0) count++;
                 }
             }
             case Branch branch -> {

@@ -1,9 +1,9 @@
 package io.actd.mvcc;
 
-import io.actd.environment.Memory;
 import com.google.protobuf.ByteString;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Environment;
+import io.actd.environment.Memory;
 import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.protocol.Refusal;
@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * revision. Reads never wait for the writer nor the writer for them.
  */
 public final class MvccStore {
+    /** The smallest {@link ReadCost} of a key: the time to visit it, and the memory of its decoded form. */
+    public static final int MIN_KEY_COST_BYTES = 512;
+
     /** About how many bytes are rewritten at a time when space is given back. */
     private static final long SLICE_BYTES = 4 << 20;
 
@@ -84,7 +87,11 @@ public final class MvccStore {
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
     public static MvccStore load(BufferedBackend backend, Environment environment, LeasedPairs leasedPairs) {
-        return load(backend, environment, leasedPairs, environment.memory().of(Memory.Holder.CACHE).limitBytes());
+        return load(
+                backend,
+                environment,
+                leasedPairs,
+                environment.memory().of(Memory.Holder.CACHE).limitBytes());
     }
 
     /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
@@ -118,6 +125,11 @@ public final class MvccStore {
     /** Bytes on disk and waiting to get there. */
     public long sizeBytes() {
         return backend.sizeBytes();
+    }
+
+    /** Bytes of the rows that were loaded or written since. Monotonic. */
+    public long writtenBytes() {
+        return storedRows.addedBytes();
     }
 
     /** Bytes of the rows no compaction has removed: what would be left of {@link #sizeBytes} at best. */
@@ -166,42 +178,41 @@ public final class MvccStore {
     }
 
     /**
-     * As {@link #range}, but its pairs are read page by page, as the reader takes them. For a range with more than one
-     * possible key.
+     * Begins reads at this revision and later ones. The result must be closed.
      *
-     * @param limit 0: all
-     * @param descending from the last key to the first
+     * @throws ReadOvertaken if the revision is compacted
      */
-    public PagedRange pages(KeyRange range, long atRevision, long limit, boolean descending) {
-        operations.range();
-        while (true) {
-            long current = revision;
-            long at = atRevision > 0 ? atRevision : current;
-            var where = new PagedRange.At(refusalAt(atRevision, current), at, current);
-            var pages = new PagedRange(index.slice(range), descending, rows, openReads, where, limit);
-            if (where.refusal() != null || at >= compactedRevision) return pages;
-            pages.close(); // as in range()
-        }
+    public ReadTxn read(long oldestRevision) {
+        var txn = new ReadTxn(index, rows, openReads, oldestRevision);
+        if (oldestRevision >= compactedRevision) return txn;
+        txn.close();
+        throw new ReadOvertaken(oldestRevision);
     }
 
     /**
-     * Whether a read of the first {@code limit} pairs of the range has to look at more than so many keys, or has more than so many
-     * bytes, as the range is now. Looks at no more than it must.
+     * What a read of the first key-values of a range takes.
      *
-     * @param limit 0: all
+     * @param keyValues how many it finds
+     * @param bytes their length, where each key that it visits counts at least {@link #MIN_KEY_COST_BYTES}
      */
-    public boolean isLarger(KeyRange range, long limit, int keys, long bytes) {
-        if (range.isSingle()) return false;
-        long seenKeys = 0;
-        long seenPairs = 0;
-        long seenBytes = 0;
-        for (var seen = index.slice(range).ascending(); (limit == 0 || seenPairs < limit) && seen.next(); ) {
-            var history = seen.history();
-            if (history.isLive()) seenPairs++;
-            seenBytes += history.rowBytes(history.size() - 1);
-            if (++seenKeys > keys || seenBytes > bytes) return true;
+    public record ReadCost(long keyValues, long bytes) {}
+
+    /**
+     * Estimates a read from the index alone. It stops after the key with which the cost exceeds {@code maxBytes}.
+     *
+     * @param limit the number of key-values to read; 0 or less: all
+     */
+    public ReadCost readCost(KeyRange range, ReadRevision at, long limit, long maxBytes) {
+        long found = 0;
+        long bytes = 0;
+        for (var keys = index.slice(range).ascending();
+                (limit <= 0 || found < limit) && bytes <= maxBytes && keys.next(); ) {
+            var history = keys.history();
+            int live = at.liveIn(history);
+            if (live >= 0) found++;
+            bytes += Math.max(MIN_KEY_COST_BYTES, live < 0 ? 0 : history.rowBytes(live));
         }
-        return false;
+        return new ReadCost(found, bytes);
     }
 
     /** The live key of the range that was created first, null if there is none. Reads no row. */
@@ -229,7 +240,7 @@ public final class MvccStore {
     public WriteTxn write() {
         if (writing) throw new IllegalStateException("the write before has not ended");
         writing = true;
-        return new StoreWriteTxn(this, index, reader, rows, backend);
+        return new StoreWriteTxn(this, index, reader, backend);
     }
 
     void finish(long newRevision, long addedKeys, long addedRows, long addedBytes) {
@@ -287,7 +298,8 @@ public final class MvccStore {
         if (atRevision > revision) return Refusal.FUTURE_REVISION;
         backend.put(Bucket.META, Compactions.SCHEDULED, RowKeys.start(atRevision));
         compactedRevision = atRevision;
-        compactions.add(compaction(atRevision, previous, false));
+        // Each compaction includes the ones before it, so a long queue can skip one. Its hash is then unknown.
+        compactions.add(compaction(atRevision, previous, compactions.dropLastIfFull()));
         return null;
     }
 

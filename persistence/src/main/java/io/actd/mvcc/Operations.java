@@ -43,8 +43,9 @@ public final class Operations {
         putBytes.add(before.putBytes());
     }
 
-    public void txn() {
-        txns.increment();
+    /** Counts a read that consists of so many ranges. */
+    public void read(int rangesRead) {
+        wrote(rangesRead, 0, 0, 0);
     }
 
     void range() {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * again from the start.
  */
 final class PhysicalCompaction implements CompactionRun {
+    /** Flushes wait while a step runs, so a step over large values ends early. */
+    private static final long MAX_STEP_BYTES = 16 << 20;
+
     private final long revision;
     private final long previousCompact;
     private final boolean resumed;
@@ -66,18 +69,21 @@ final class PhysicalCompaction implements CompactionRun {
         if (hash == null) hash = new KvHash(previousCompact, !index.anyLiveAt(revision));
         var removed = new WriteBatch();
         long removedBytes = 0;
+        long readBytes = 0;
         boolean atEnd = true;
         try (var view = backend.flushed();
                 var rows = view.scan(Bucket.KEY, position, RowKeys.start(revision + 1))) {
             for (int seen = 0; rows.next(); seen++) {
-                if (seen == maxRows) {
+                if (seen == maxRows || readBytes >= MAX_STEP_BYTES) {
                     position = rows.key();
                     atEnd = false;
                     break;
                 }
-                if (stays(rows.key(), rows.value(), hash)) continue;
+                var row = rows.value();
+                readBytes += row.length;
+                if (stays(rows.key(), row, hash)) continue;
                 removed.delete(Bucket.KEY, rows.key());
-                removedBytes += rows.key().length + rows.value().length;
+                removedBytes += rows.key().length + row.length;
             }
         }
         if (!removed.isEmpty()) {

@@ -7,7 +7,7 @@ import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,14 +15,22 @@ import org.jspecify.annotations.Nullable;
  * where no reader looks before {@link #end}.
  */
 final class StoreWriteTxn implements WriteTxn {
+    /** Heap that a buffered row or an event takes besides its key and value. */
+    private static final long CHANGE_OVERHEAD_BYTES = 150;
+    /** Above this, the events are dropped. Larger than any write within the default request size that stores only what it carries. */
+    private static final long MAX_EVENT_BYTES = 2 << 20;
+    /** Above this, the rows are moved from the write buffer to the engine. */
+    private static final long MAX_BUFFERED_BYTES = 2 << 20;
+
+    private static final int KEYS_PER_CURSOR = 256;
+
     private final MvccStore store;
     private final KeyIndex index;
     private final RangeReader reader;
-    private final RowReader rows;
     private final BufferedBackend backend;
     private final long beginRevision;
     private final long main;
-    private final List<Event> events = new ArrayList<>(2);
+    private List<Event> events = new ArrayList<>(2);
     private int nextSub;
     private int ranges;
     private int puts;
@@ -30,13 +38,13 @@ final class StoreWriteTxn implements WriteTxn {
     private long putBytes;
     private long addedKeys;
     private long addedBytes;
+    private long bufferedBytes;
     private boolean ended;
 
-    StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, RowReader rows, BufferedBackend backend) {
+    StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, BufferedBackend backend) {
         this.store = store;
         this.index = index;
         this.reader = reader;
-        this.rows = rows;
         this.backend = backend;
         this.beginRevision = store.revision();
         this.main = beginRevision + 1;
@@ -66,13 +74,13 @@ final class StoreWriteTxn implements WriteTxn {
     }
 
     @Override
-    public RangeResult range(KeyRange range, long atRevision, long limit) {
-        ranges++;
-        var refusal = store.refusalAt(atRevision, beginRevision);
-        if (refusal != null) return new RangeResult(refusal, ownRevision(), 0, List.of());
-        var result = reader.read(range, atRevision > 0 ? atRevision : main, limit, ownRevision());
-        if (result == null) throw MvccStore.missingRow(atRevision);
-        return result;
+    public ReadRevision position() {
+        return changed() ? new ReadRevision(main, nextSub) : ReadRevision.of(beginRevision);
+    }
+
+    @Override
+    public void countRanges(int count) {
+        ranges += count;
     }
 
     @Override
@@ -92,64 +100,46 @@ final class StoreWriteTxn implements WriteTxn {
                 .setValue(value)
                 .setLease(lease)
                 .build();
-        addRow(RowKeys.put(main, sub), kv.toByteArray());
-        events.add(Event.newBuilder().setType(Event.EventType.PUT).setKv(kv).build());
+        add(RowKeys.put(main, sub), kv.toByteArray(), Event.EventType.PUT, kv);
         return kv;
     }
 
-    private void addRow(byte[] key, byte[] value) {
-        addedBytes += (long) key.length + value.length;
-        backend.put(Bucket.KEY, key, value);
+    private void add(byte[] rowKey, byte[] row, Event.EventType type, KeyValue kv) {
+        if (bufferedBytes > MAX_BUFFERED_BYTES) {
+            backend.spill();
+            bufferedBytes = 0;
+        }
+        backend.put(Bucket.KEY, rowKey, row);
+        addedBytes += (long) rowKey.length + row.length;
+        bufferedBytes += row.length + CHANGE_OVERHEAD_BYTES;
+        if (addedBytes + nextSub * CHANGE_OVERHEAD_BYTES > MAX_EVENT_BYTES) events = List.of();
+        else events.add(Event.newBuilder().setType(type).setKv(kv).build());
     }
 
     @Override
-    public List<KeyValue> delete(KeyRange range) {
-        checkOpen();
-        ranges++;
-        deletes++;
-        var selection = new Selection();
-        var keys = new ArrayList<byte[]>();
-        forEachLive(range, (key, history) -> {
-            keys.add(key);
-            selection.add(history.main(history.size() - 1), history.sub(history.size() - 1));
-        });
-        if (keys.isEmpty()) return List.of();
-        var pairs = rows.getAll(selection, false);
-        if (pairs == null) throw MvccStore.missingRow(main);
-        for (int i = 0; i < keys.size(); i++) delete(keys.get(i), pairs.get(i).getKey());
-        return pairs;
-    }
-
-    @Override
-    public long deleteUnread(KeyRange range) {
+    public long delete(KeyRange range, Consumer<ByteString> deleted) {
         checkOpen();
         deletes++;
         int before = nextSub;
-        forEachLive(range, (key, history) -> delete(key, ByteString.copyFrom(key)));
+        var keys = index.slice(range).ascending();
+        while (keys.next()) {
+            if (!keys.history().isLive()) continue;
+            var indexKey = keys.key();
+            var key = ByteString.copyFrom(indexKey);
+            int sub = nextSub++;
+            index.delete(indexKey, main, sub);
+            addedKeys--;
+            add(
+                    RowKeys.tombstone(main, sub),
+                    Pairs.tombstone(indexKey),
+                    Event.EventType.DELETE,
+                    Pairs.deleted(key, main));
+            deleted.accept(key);
+            // A cursor retains the version of the index at which it began, so it is renewed.
+            if (!range.isSingle() && sub % KEYS_PER_CURSOR == 0)
+                keys = index.slice(range.after(key)).ascending();
+        }
         return (long) nextSub - before;
-    }
-
-    private void forEachLive(KeyRange range, BiConsumer<byte[], KeyHistory> action) {
-        if (range.isSingle()) {
-            var key = range.key().toByteArray();
-            var history = index.get(key);
-            if (history != null && history.isLive()) action.accept(key, history);
-            return;
-        }
-        for (var keys = index.slice(range).ascending(); keys.next(); ) {
-            if (keys.history().isLive()) action.accept(keys.key(), keys.history());
-        }
-    }
-
-    private void delete(byte[] indexKey, ByteString key) {
-        int sub = nextSub++;
-        index.delete(indexKey, main, sub);
-        addedKeys--;
-        addRow(RowKeys.tombstone(main, sub), Pairs.tombstone(indexKey));
-        events.add(Event.newBuilder()
-                .setType(Event.EventType.DELETE)
-                .setKv(Pairs.deleted(key, main))
-                .build());
     }
 
     @Override

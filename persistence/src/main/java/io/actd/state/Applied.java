@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestId id of the request, 0 if no request waits for the entry
  * @param outcome the answer for the caller that proposed it here, null if {@code requestId} is 0
+ * @param deferred the complete response if it has key-values, which {@code outcome} never contains; else null
  * @param events changes of the key space, null if its revision did not move
  * @param leaseChanges for the lessor's clock, in order
  * @param membership the membership from now on, null if unchanged
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record Applied(
         long requestId,
         @Nullable Outcome outcome,
+        @Nullable DeferredResponse deferred,
         @Nullable RevisionEvents events,
         List<LeaseChange> leaseChanges,
         @Nullable Membership membership,

@@ -2,10 +2,14 @@ package io.actd.state;
 
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.ReadRevision;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
+import io.actd.state.DeferredResponse.Read;
 import java.util.TreeSet;
 
 /** Hands each command to the executor for its kind (spec FM-38). */
@@ -67,7 +71,8 @@ final class CommandExecutor {
         if (command.hasClusterMemberAttrSet()) return cluster.publish(command.getClusterMemberAttrSet());
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
         if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());
-        if (command.hasRange()) return read(command.getRange());
+        // Only very old versions of etcd put a read into the log. No client of actd waits for its key-values.
+        if (command.hasRange()) return Done.answered(RangeResponse.getDefaultInstance());
         var done = auth.execute(command);
         if (done == null) throw unknown(command);
         return done;
@@ -87,12 +92,17 @@ final class CommandExecutor {
                 .build());
     }
 
-    /** A read through the log has no effect; only very old proposers send one. */
-    private Done read(RangeRequest request) {
-        return switch (range(request)) {
-            case Outcome.Ok ok -> Done.answered(ok.response());
-            case Outcome.Refused refused -> Done.refused(refused.refusal());
-        };
+    /** As {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not available. */
+    DeferredResponse deferredRange(RangeRequest request) {
+        long revision = store.revision();
+        var refusal = store.refusalAt(request.getRevision());
+        if (refusal != null) throw new RequestException(refusal);
+        store.operations().read(1);
+        var reads = new DeferredResponse.Builder();
+        reads.add(Read.of(request, ReadRevision.of(revision)));
+        long header = Math.max(revision, request.getRevision());
+        return reads.build(
+                store, RangeResponse.newBuilder().setHeader(headers.at(header)).build());
     }
 
     private IllegalStateException unknown(InternalRaftRequest command) {

@@ -21,13 +21,8 @@ final class Compares {
             var pair = view.get(compare.getKey());
             return pair == null ? holdsForMissing(compare) : holds(compare, pair);
         }
-        var pairs = view.range(KeyRange.of(compare.getKey(), compare.getRangeEnd()), 0, 0)
-                .kvs();
-        if (pairs.isEmpty()) return holdsForMissing(compare);
-        for (KeyValue pair : pairs) {
-            if (!holds(compare, pair)) return false;
-        }
-        return true;
+        var range = KeyRange.of(compare.getKey(), compare.getRangeEnd());
+        return view.allMatch(range, pair -> holds(compare, pair), holdsForMissing(compare));
     }
 
     /** A missing key has zeros, but no value: nothing is true about it, not even NOT_EQUAL (spec TX-14). */

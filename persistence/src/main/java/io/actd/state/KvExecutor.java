@@ -1,5 +1,6 @@
 package io.actd.state;
 
+import com.google.protobuf.ByteString;
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
 import io.actd.mvcc.RevisionEvents;
@@ -12,6 +13,7 @@ import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.state.DeferredResponse.Read;
 import org.jspecify.annotations.Nullable;
 
 /** Executes puts, deletes and compactions (spec store.md), also the ones inside a txn. Writer thread. */
@@ -37,16 +39,20 @@ final class KvExecutor {
             txn.end();
             return Done.refused(Refusal.KEY_NOT_FOUND); // spec P-5, P-6
         }
-        var response = put(txn, request, previous);
-        var events = end(txn);
-        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events);
+        var reads = new DeferredResponse.Builder();
+        put(txn, request, previous, reads);
+        var events = end(txn, reads);
+        var response = PutResponse.newBuilder().setHeader(headers.at(store.revision()));
+        return Done.wrote(response.build(), events).with(reads, store);
     }
 
     Done deleteRange(DeleteRangeRequest request) {
         var txn = store.write();
-        var response = deleteRange(txn, request);
-        var events = end(txn);
-        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events);
+        var reads = new DeferredResponse.Builder();
+        var response = deleteRange(txn, request, reads);
+        var events = end(txn, reads);
+        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events)
+                .with(reads, store);
     }
 
     Done compact(CompactionRequest request) {
@@ -56,43 +62,39 @@ final class KvExecutor {
         return Done.answered(response.build()).withCompaction();
     }
 
-    /** A put inside a write whose checks have passed; the answer lacks its header. */
-    PutResponse.Builder putIn(WriteTxn txn, PutRequest request) {
-        return put(txn, request, previous(txn, request));
+    /** A put inside a write whose checks have passed. */
+    void putIn(WriteTxn txn, PutRequest request, DeferredResponse.Builder reads) {
+        put(txn, request, previous(txn, request), reads);
     }
 
-    /** The answer lacks its header. */
-    DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request) {
-        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        var response = DeleteRangeResponse.newBuilder();
-        int before = txn.events().size();
-        if (request.getPrevKv()) {
-            var deleted = txn.delete(range);
-            response.setDeleted(deleted.size()).addAllPrevKvs(deleted); // spec D-2
-        } else {
-            response.setDeleted(txn.deleteUnread(range));
-        }
-        var events = txn.events();
-        for (int i = before; i < events.size(); i++)
-            leases.detach(events.get(i).getKv().getKey()); // spec D-4
-        return response;
+    /** The response lacks its header and its key-values. */
+    DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, DeferredResponse.Builder reads) {
+        // spec D-2
+        reads.add(request.getPrevKv() ? Read.previous(request.getKey(), request.getRangeEnd(), txn.position()) : null);
+        long deleted = txn.delete(KeyRange.of(request.getKey(), request.getRangeEnd()), leases::detach); // spec D-4
+        return DeleteRangeResponse.newBuilder().setDeleted(deleted);
+    }
+
+    /** As {@link #end(WriteTxn)}, for a write whose response needs these reads. */
+    static @Nullable RevisionEvents end(WriteTxn txn, DeferredResponse.Builder reads) {
+        txn.countRanges(reads.count());
+        return end(txn);
     }
 
     /** Ends a write; null if it changed nothing. */
     static @Nullable RevisionEvents end(WriteTxn txn) {
         boolean changed = txn.changed();
-        var events = changed ? txn.events() : null;
+        var events = txn.events();
         long revision = txn.end();
-        return events == null ? null : new RevisionEvents(revision, events);
+        if (!changed) return null;
+        return events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events);
     }
 
     private static @Nullable KeyValue previous(WriteTxn txn, PutRequest request) {
-        return request.getPrevKv() || request.getIgnoreValue() || request.getIgnoreLease()
-                ? txn.get(request.getKey())
-                : null;
+        return request.getIgnoreValue() || request.getIgnoreLease() ? txn.get(request.getKey()) : null;
     }
 
-    private PutResponse.Builder put(WriteTxn txn, PutRequest request, @Nullable KeyValue previous) {
+    private void put(WriteTxn txn, PutRequest request, @Nullable KeyValue previous, DeferredResponse.Builder reads) {
         var key = request.getKey();
         var value = request.getValue();
         long lease = request.getLease();
@@ -100,10 +102,8 @@ final class KvExecutor {
             if (request.getIgnoreValue()) value = previous.getValue();
             if (request.getIgnoreLease()) lease = previous.getLease();
         }
+        reads.add(request.getPrevKv() ? Read.previous(key, ByteString.EMPTY, txn.position()) : null); // spec P-4
         txn.put(key, value, lease);
         leases.attach(key, lease); // spec P-3, L-9
-        var response = PutResponse.newBuilder();
-        if (previous != null && request.getPrevKv()) response.setPrevKv(previous); // spec P-4
-        return response;
     }
 }

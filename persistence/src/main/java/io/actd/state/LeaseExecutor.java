@@ -61,7 +61,7 @@ final class LeaseExecutor {
         if (keys.iterator().hasNext()) {
             var txn = store.write();
             for (ByteString key : keys) {
-                txn.deleteUnread(KeyRange.of(key, ByteString.EMPTY));
+                txn.delete(KeyRange.of(key, ByteString.EMPTY));
                 leases.detach(key);
             }
             events = KvExecutor.end(txn);

@@ -50,7 +50,10 @@ final class RangeAssembler {
         boolean withLeases = request.getSortTarget() == SortTarget.VALUE;
         var keys = new ArrayList<KeyValue>(pairs.size());
         for (KeyValue pair : pairs) {
-            var key = pair.toBuilder().clearValue();
+            // The key is copied, because it shares its array with the value.
+            var key = pair.toBuilder()
+                    .setKey(ByteString.copyFrom(pair.getKey().asReadOnlyByteBuffer()))
+                    .clearValue();
             keys.add(withLeases ? key.build() : key.clearLease().build());
         }
         return keys;

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks requests before they are proposed (spec O-1 step 6). Null means that nothing is wrong. */
 public final class RequestChecks {
+    /** Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap. */
+    private static final int MAX_NESTED_OPS = 16_384;
+
     private RequestChecks() {}
 
     public static @Nullable Refusal check(RangeRequest request) {
@@ -44,9 +47,23 @@ public final class RequestChecks {
     public static @Nullable Refusal check(TxnRequest request, int maxTxnOps) {
         var refusal = shape(request, maxTxnOps);
         if (refusal != null) return refusal;
+        if (operations(request) > Math.max(MAX_NESTED_OPS, 3L * maxTxnOps)) return Refusal.TOO_MANY_OPS;
         return TxnOverlaps.in(request.getSuccessList()) || TxnOverlaps.in(request.getFailureList())
                 ? Refusal.DUPLICATE_KEY
                 : null;
+    }
+
+    /** The number of compares and operations of a txn, in both branches and at all depths. */
+    public static int operations(TxnRequest request) {
+        return request.getCompareCount() + operations(request.getSuccessList()) + operations(request.getFailureList());
+    }
+
+    private static int operations(List<RequestOp> ops) {
+        int count = ops.size();
+        for (RequestOp op : ops) {
+            if (op.hasRequestTxn()) count += operations(op.getRequestTxn());
+        }
+        return count;
     }
 
     /** True if it needs no log entry (spec TX-17). */

@@ -6,11 +6,12 @@ import io.actd.environment.Memory;
 import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.BackendClosed;
 import io.actd.invariant.Invariant;
-import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
 import io.actd.mvcc.ReadOvertaken;
+import io.actd.mvcc.ReadRevision;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
@@ -23,8 +24,8 @@ import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMark;
+import io.actd.state.DeferredResponse.Read;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -38,12 +39,10 @@ import org.jspecify.annotations.Nullable;
  * any thread.
  */
 public final class StateMachine implements AutoCloseable {
-    private static final int SHORT_RANGE_KEYS = 1000;
-    private static final long SHORT_RANGE_BYTES = 512 << 10;
     /** About the size of the rows that are not pairs: marks, members, the cluster's version. */
     private static final long OTHER_ROWS_BYTES = 1024;
 
-    private static final Applied NOTHING = new Applied(0, null, null, List.of(), null, false, "");
+    private static final Applied NOTHING = new Applied(0, null, null, null, List.of(), null, false, "");
 
     /**
      * @param memberId this member
@@ -226,59 +225,63 @@ public final class StateMachine implements AutoCloseable {
 
     /** Whether a Range has to read so much that no other request should wait behind it. This check itself reads little. */
     public boolean isLong(RangeRequest request) {
-        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        long limit = Math.max(0, RangeAssembler.fetchLimit(request));
-        return current.store.isLarger(range, limit, SHORT_RANGE_KEYS, SHORT_RANGE_BYTES);
+        return !request.getRangeEnd().isEmpty() && isLong(Stream.of(request));
     }
 
-    /** Whether {@link #longRange} can answer it: the order of the keys is asked for, either way. */
-    public static boolean comesInParts(RangeRequest request) {
-        return LongRange.suits(request);
+    /** As {@link #isLong(RangeRequest)}, for the compares and both branches of a read-only Txn together. */
+    public boolean isLong(TxnRequest request) {
+        var compares = request.getCompareList().stream().map(compare -> RangeRequest.newBuilder()
+                .setKey(compare.getKey())
+                .setRangeEnd(compare.getRangeEnd())
+                .build());
+        var ranges = Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .map(RequestOp::getRequestRange);
+        return isLong(Stream.concat(compares, ranges));
     }
 
-    /** Answers a Range from the present state while it is sent. Blocking I/O; to be closed. */
-    public LongRange longRange(RangeRequest request) {
-        return reading(state -> LongRange.open(state.store, request, headers));
+    private boolean isLong(Stream<RangeRequest> ranges) {
+        var store = current.store;
+        var present = ReadRevision.of(store.revision());
+        return !DeferredResponse.isSmall(
+                store, ranges.map(range -> Read.of(range, present)).toList());
     }
 
     /**
-     * Answers a Range that does not {@link #comesInParts}, within that memory, which is free again when {@code answer}
-     * returns; {@link Refusal#TOO_MANY_REQUESTS} if it is not enough. Blocking I/O.
+     * Begins to read the response to a Range from the present state. The result must be closed.
+     *
+     * @param memory the share from which the reader takes its memory
+     * @throws RequestException if the revision is not available, or the share is exhausted
      */
-    public void sortedRange(RangeRequest request, Memory.Share memory, Consumer<Outcome> answer) {
-        try {
-            new SortedRange(current.store, request, headers, memory).read(answer);
-        } catch (BackendClosed | ReadOvertaken e) {
-            answer.accept(Outcome.refused(Refusal.STOPPED));
-        }
+    public ResponseReader openRange(RangeRequest request, Memory.Share memory) {
+        return retrying(state -> state.executor.deferredRange(request).open(memory));
     }
 
-    /** Whether a Txn that only reads has a range that {@link #isLong(RangeRequest) is long}. */
-    public boolean isLong(TxnRequest request) {
-        return ranges(request).anyMatch(this::isLong);
+    /** As {@link #openRange}, for a read-only Txn. Evaluates its compares: blocking I/O. */
+    public ResponseReader openTxn(TxnRequest request, Memory.Share memory) {
+        return retrying(state -> state.executor.txns().read(request).open(memory));
     }
 
-    /** Most memory that the answer to a read-only Txn may take. Looks at each key of its ranges. */
-    public long answerBytes(TxnRequest request) {
-        return ranges(request).mapToLong(this::answerBytes).sum();
-    }
-
-    private static Stream<RangeRequest> ranges(TxnRequest request) {
-        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-                .map(RequestOp::getRequestRange);
-    }
-
-    private long answerBytes(RangeRequest request) {
-        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        if (range.isSingle() || request.getCountOnly()) return 0;
-        try (var pages = current.store.pages(range, request.getRevision(), Math.max(0, request.getLimit()), false)) {
-            return pages.fieldBytes() + pages.pairs() * SortedRange.PAIR_OVERHEAD_BYTES;
-        }
-    }
-
-    /** Answers a read-only Txn from the present state, at one revision (spec TX-17). */
+    /** Answers a read-only Txn that is not {@link #isLong(TxnRequest) long} from the present state, at one revision (spec TX-17). */
     public Outcome readOnlyTxn(TxnRequest request) {
-        return answering(state -> state.executor.txns().read(request));
+        try {
+            return Outcome.ok(
+                    retrying(state -> state.executor.txns().read(request).readAll()));
+        } catch (RequestException e) {
+            return Outcome.refused(e.refusal());
+        } catch (BackendClosed e) {
+            return Outcome.refused(Refusal.STOPPED);
+        }
+    }
+
+    /** Repeats a read that a compaction has overtaken. The next attempt reads at a newer revision, or reports the compaction. */
+    private <T> T retrying(Function<AppliedState, T> read) {
+        while (true) {
+            try {
+                return reading(read);
+            } catch (ReadOvertaken e) {
+                // try again
+            }
+        }
     }
 
     /** Blocking I/O. */

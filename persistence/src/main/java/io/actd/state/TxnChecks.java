@@ -60,7 +60,7 @@ final class TxnChecks {
     private @Nullable Refusal check(RangeRequest range) {
         long revision = range.getRevision();
         if (revision == 0) return null;
-        if (revision > before.beginRevision()) return Refusal.FUTURE_REVISION; // spec TX-9
+        if (revision > before.revision()) return Refusal.FUTURE_REVISION; // spec TX-9
         return revision < compactedRevision ? Refusal.COMPACTED : null;
     }
 

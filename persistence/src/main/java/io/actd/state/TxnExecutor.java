@@ -1,17 +1,19 @@
 package io.actd.state;
 
-import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.ReadOvertaken;
+import io.actd.mvcc.ReadRevision;
 import io.actd.mvcc.WriteTxn;
-import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
-import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.state.DeferredResponse.Read;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,50 +34,51 @@ final class TxnExecutor {
     }
 
     Done write(TxnRequest request) {
+        var before = new View(store);
+        var path = TxnPath.choose(before, request);
+        var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
         var txn = store.write();
-        var view = new View.Writing(txn);
-        var path = TxnPath.choose(view, request);
-        var refusal = new TxnChecks(view, leases, store.compactedRevision()).check(path);
+        txn.countRanges(before.reads());
         if (refusal != null) {
             txn.end();
             return Done.refused(refusal);
         }
-        var run = new Run(view);
+        var run = new Run(before.revision(), txn);
         var response = run.all(path);
-        if (run.refusal != null) throw new IllegalStateException("a checked txn was refused: " + run.refusal);
-        var events = KvExecutor.end(txn);
-        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events);
+        var events = KvExecutor.end(txn, run.reads);
+        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events)
+                .with(run.reads, store);
     }
 
-    /** Answers a txn of ranges only, at one revision (spec TX-17). */
-    Outcome read(TxnRequest request) {
-        while (true) {
-            var view = View.Reading.now(store);
-            var outcome = read(request, view);
-            if (!view.overtaken()) return outcome;
-        }
+    /**
+     * Evaluates a txn of ranges only, at one revision (spec TX-17). Any thread.
+     *
+     * @throws ReadOvertaken if a compaction has passed that revision meanwhile
+     */
+    DeferredResponse read(TxnRequest request) {
+        var before = new View(store);
+        var path = TxnPath.choose(before, request);
+        var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
+        if (refusal != null) throw new RequestException(refusal);
+        // Throws if the compares may have missed key-values.
+        store.read(before.revision()).close();
+        var run = new Run(before.revision(), null);
+        var response = run.all(path).setHeader(headers.at(before.revision()));
+        store.operations().read(before.reads() + run.reads.count());
+        return run.reads.build(store, response.build());
     }
 
-    private Outcome read(TxnRequest request, View.Reading view) {
-        var path = TxnPath.choose(view, request);
-        var refusal = new TxnChecks(view, leases, store.compactedRevision()).check(path);
-        if (refusal != null) return Outcome.refused(refusal);
-        var run = new Run(view);
-        var response = run.all(path);
-        if (run.refusal != null) return Outcome.refused(run.refusal);
-        if (request.getCompareCount() + path.ops().size() > 1)
-            store.operations().txn();
-        return Outcome.ok(response.setHeader(headers.at(view.beginRevision())).build());
-    }
-
-    /** One execution of a chosen path. */
+    /** One execution of a chosen path. It reads no key-values for the response, and only notes where they are. */
     private final class Run {
-        private final View view;
-        /** A reading txn named a revision that was compacted between check and read. */
-        private @Nullable Refusal refusal;
+        private final long beginRevision;
+        /** Null in a read-only txn. */
+        private final @Nullable WriteTxn txn;
 
-        Run(View view) {
-            this.view = view;
+        private final DeferredResponse.Builder reads = new DeferredResponse.Builder();
+
+        Run(long beginRevision, @Nullable WriteTxn txn) {
+            this.beginRevision = beginRevision;
+            this.txn = txn;
         }
 
         /** In list order, depth first; one answer per operation (spec TX-10). */
@@ -100,13 +103,16 @@ final class TxnExecutor {
         private ResponseOp.Builder one(RequestOp op) {
             var answer = ResponseOp.newBuilder();
             switch (op.getRequestCase()) {
-                case REQUEST_RANGE -> answer.setResponseRange(range(op.getRequestRange()));
+                case REQUEST_RANGE -> {
+                    reads.add(Read.of(op.getRequestRange(), position()));
+                    answer.setResponseRange(RangeResponse.newBuilder().setHeader(header()));
+                }
                 case REQUEST_PUT -> {
-                    var put = kv.putIn(writing(), op.getRequestPut());
-                    answer.setResponsePut(put.setHeader(header()));
+                    kv.putIn(Objects.requireNonNull(txn), op.getRequestPut(), reads);
+                    answer.setResponsePut(PutResponse.newBuilder().setHeader(header()));
                 }
                 case REQUEST_DELETE_RANGE -> {
-                    var deleted = kv.deleteRange(writing(), op.getRequestDeleteRange());
+                    var deleted = kv.deleteRange(Objects.requireNonNull(txn), op.getRequestDeleteRange(), reads);
                     answer.setResponseDeleteRange(deleted.setHeader(header()));
                 }
                 case REQUEST_TXN, REQUEST_NOT_SET -> {} // handled above; refused by validation (spec TX-3)
@@ -114,23 +120,13 @@ final class TxnExecutor {
             return answer;
         }
 
-        private RangeResponse.Builder range(RangeRequest request) {
-            var range = KeyRange.of(request.getKey(), request.getRangeEnd());
-            var result = view.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
-            if (result.refusal() != null) refusal = result.refusal();
-            return RangeAssembler.assemble(request, result).setHeader(header());
+        private ReadRevision position() {
+            return txn == null ? ReadRevision.of(beginRevision) : txn.position();
         }
 
         /** Only the revision: begin, or one more as soon as anything was changed (spec R-8). */
         private ResponseHeader header() {
-            return ResponseHeader.newBuilder()
-                    .setRevision(view.changed() ? view.beginRevision() + 1 : view.beginRevision())
-                    .build();
-        }
-
-        private WriteTxn writing() {
-            if (view instanceof View.Writing writing) return writing.txn();
-            throw new IllegalStateException("a read-only txn with a write in it");
+            return ResponseHeader.newBuilder().setRevision(position().main()).build();
         }
     }
 }

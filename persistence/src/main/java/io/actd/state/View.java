@@ -3,76 +3,55 @@ package io.actd.state;
 import com.google.protobuf.ByteString;
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
-import io.actd.mvcc.RangeResult;
-import io.actd.mvcc.WriteTxn;
+import io.actd.mvcc.ReadRevision;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The key space as the operations of one txn see it. */
-sealed interface View {
-    /** Store revision before the txn (spec R-8). */
-    long beginRevision();
+/**
+ * The key space before a txn, against which its compares and checks run. Off the writer thread, a compaction may overtake its
+ * revision: the results are then invalid, and the reader must begin anew.
+ */
+final class View {
+    private static final long PAGE_BYTES = 128 << 10;
 
-    /** Whether the txn has changed anything so far. */
-    boolean changed();
+    private final MvccStore store;
+    private final long revision;
+    private int reads;
 
-    /** The present pair, null if absent. */
-    @Nullable
-    KeyValue get(ByteString key);
-
-    /** @param atRevision 0 or less: the present state, own changes included */
-    RangeResult range(KeyRange range, long atRevision, long limit);
-
-    /** A write under way. */
-    record Writing(WriteTxn txn) implements View {
-        @Override
-        public long beginRevision() {
-            return txn.beginRevision();
-        }
-
-        @Override
-        public boolean changed() {
-            return txn.changed();
-        }
-
-        @Override
-        public @Nullable KeyValue get(ByteString key) {
-            return txn.get(key);
-        }
-
-        @Override
-        public RangeResult range(KeyRange range, long atRevision, long limit) {
-            return txn.range(range, atRevision, limit);
-        }
+    View(MvccStore store) {
+        this.store = store;
+        this.revision = store.revision();
     }
 
-    /**
-     * The store at one revision, unaffected by later writes. A compaction may overtake that revision: then pairs are missing, and
-     * the reader must begin anew.
-     */
-    record Reading(MvccStore store, long beginRevision) implements View {
-        static Reading now(MvccStore store) {
-            return new Reading(store, store.revision());
-        }
+    /** Store revision before the txn (spec R-8). */
+    long revision() {
+        return revision;
+    }
 
-        boolean overtaken() {
-            return store.compactedRevision() > beginRevision;
-        }
+    /** The number of keys and ranges read so far. */
+    int reads() {
+        return reads;
+    }
 
-        @Override
-        public boolean changed() {
-            return false;
-        }
+    /** The key-value, null if absent. */
+    @Nullable
+    KeyValue get(ByteString key) {
+        reads++;
+        return store.getAt(key, revision);
+    }
 
-        @Override
-        public @Nullable KeyValue get(ByteString key) {
-            var pairs = range(KeyRange.of(key, ByteString.EMPTY), 0, 1).kvs();
-            return pairs.isEmpty() ? null : pairs.get(0);
-        }
-
-        @Override
-        public RangeResult range(KeyRange range, long atRevision, long limit) {
-            return store.range(range, atRevision > 0 ? atRevision : beginRevision, limit);
+    /** Whether all key-values of the range match; {@code ifEmpty} if there are none. Holds one page at a time. */
+    boolean allMatch(KeyRange range, Predicate<KeyValue> test, boolean ifEmpty) {
+        reads++;
+        try (var txn = store.read(revision)) {
+            var pages = txn.range(range, ReadRevision.of(revision), false);
+            var page = pages.next(PAGE_BYTES);
+            if (page.isEmpty()) return ifEmpty;
+            for (; !page.isEmpty(); page = pages.next(PAGE_BYTES)) {
+                if (!page.stream().allMatch(test)) return false;
+            }
+            return true;
         }
     }
 }

@@ -65,7 +65,7 @@ final class ConcurrentReadsTest {
         for (int i = 0; i < WRITES; i++) {
             var txn = store.write();
             if (i % 5 == 4) {
-                txn.deleteUnread(ALL);
+                txn.delete(ALL);
             } else {
                 for (int k = 0; k < KEYS; k++)
                     txn.put(ByteString.copyFromUtf8("k" + k), ByteString.copyFromUtf8("v"), 0);

@@ -171,17 +171,18 @@ final class MvccStoreTest {
         put("a", "1");
         var txn = member.store.write();
         assertFalse(txn.changed());
-        assertEquals(2, txn.range(all(), 0, 0).storeRevision());
+        var before = txn.position();
         txn.put(key("b"), key("2"), 0);
-        assertEquals(List.of("a", "b"), keys(txn.range(all(), 0, 0)));
-        assertEquals(3, txn.range(all(), 0, 0).storeRevision()); // spec R-8
-        assertEquals(Refusal.FUTURE_REVISION, txn.range(all(), 3, 0).refusal()); // spec TX-9
-        assertEquals(List.of("a"), keys(txn.range(all(), 2, 0)));
-        assertEquals(2, txn.delete(all()).size());
+        var between = txn.position();
+        assertEquals(2, txn.delete(all()));
         assertNull(txn.get(key("a")));
         assertEquals(List.of("a"), keys(member.store.range(all(), 0, 0)));
         assertEquals(3, txn.events().size());
         assertEquals(3, txn.end());
+        try (var read = member.store.read(2)) { // spec TX-9
+            assertEquals(1, read.range(all(), before, false).count());
+            assertEquals(2, read.range(all(), between, false).count());
+        }
         assertEquals(0, member.store.range(all(), 0, 0).count());
         assertEquals(0, member.store.keyCount());
     }
@@ -190,7 +191,7 @@ final class MvccStoreTest {
     void writeWithoutChange_usesNoRevision() {
         // spec R-3
         var txn = member.store.write();
-        assertEquals(0, txn.deleteUnread(all()));
+        assertEquals(0, txn.delete(all()));
         assertEquals(1, txn.end());
         assertEquals(1, member.store.revision());
     }

@@ -59,7 +59,8 @@ final class PagedRangeTest {
     @Test
     void compaction_waitsForAReadBelowIt() {
         putAll("old");
-        try (var pages = store.pages(ALL, 0, 0, false)) {
+        try (var txn = store.read(store.revision())) {
+            var pages = txn.range(ALL, ReadRevision.of(store.revision()), false);
             pages.next(1);
             putAll("new");
             var run = compactNow();
@@ -68,7 +69,7 @@ final class PagedRangeTest {
             assertEquals(9, rest.size());
             for (var pair : rest) assertEquals("old", pair.getValue().toStringUtf8());
             assertEquals(Refusal.COMPACTED, store.range(ALL, 5, 0).refusal(), "new reads are refused meanwhile");
-            pages.close();
+            txn.close();
             assertFalse(run.step(100));
         }
     }
@@ -76,7 +77,8 @@ final class PagedRangeTest {
     @Test
     void readThatLastsTooLong_isOvertaken() {
         putAll("old");
-        try (var pages = store.pages(ALL, 0, 0, false)) {
+        try (var txn = store.read(store.revision())) {
+            var pages = txn.range(ALL, ReadRevision.of(store.revision()), false);
             pages.next(1);
             putAll("new");
             var run = compactNow();
@@ -88,11 +90,28 @@ final class PagedRangeTest {
     }
 
     @Test
-    void isLarger_countsKeysAndBytes() {
-        putAll("12345678901234567890");
-        assertTrue(store.isLarger(ALL, 0, 9, 1 << 20));
-        assertFalse(store.isLarger(ALL, 0, 10, 1 << 20));
-        assertTrue(store.isLarger(ALL, 0, 10, 200));
-        assertFalse(store.isLarger(KeyRange.of(ByteString.copyFromUtf8("k1"), ByteString.EMPTY), 0, 0, 0));
+    void readCost_stopsAfterTheKeyThatExceedsTheBound() {
+        putAll("v".repeat(1_000));
+        var now = ReadRevision.of(store.revision());
+        assertEquals(10, store.readCost(ALL, now, 0, 1 << 20).keyValues());
+        assertEquals(4, store.readCost(ALL, now, 4, 1 << 20).keyValues());
+        assertEquals(3, store.readCost(ALL, now, 0, 2_500).keyValues());
+    }
+
+    @Test
+    void compactionsFasterThanTheyRun_queueStaysBounded() {
+        for (int i = 0; i < 3 * Compactions.MAX_UNFINISHED; i++) {
+            putAll("v");
+            assertNull(store.compact(store.revision()));
+        }
+        Objects.requireNonNull(backend.beginFlush()).run();
+        int runs = 0;
+        for (var run = store.compactionRun(); run != null; run = store.compactionRun(), runs++) {
+            while (run.step(1_000)) {}
+        }
+        assertEquals(Compactions.MAX_UNFINISHED, runs);
+        var flushed = store.flushed();
+        flushed.view().close();
+        assertEquals(10, flushed.mostRows());
     }
 }

@@ -62,10 +62,8 @@ final class StoreMember {
             for (var op : command.ops) {
                 if (op.value() != null) {
                     txn.put(op.range().key(), op.value(), op.lease());
-                } else if (at % 2 == 0) {
-                    txn.delete(op.range());
                 } else {
-                    txn.deleteUnread(op.range());
+                    txn.delete(op.range());
                 }
             }
             txn.end();

@@ -1,14 +1,17 @@
 package io.actd.state;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
+import io.actd.environment.Memory;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.AlarmRequest;
@@ -89,7 +92,7 @@ final class Machine implements AutoCloseable {
     Applied apply(Entry.Type type, Payload payload) {
         var entry = new Entry(1, log.size() + 1, type, payload);
         log.add(entry);
-        var applied = state.apply(entry);
+        var applied = withKeyValues(state.apply(entry));
         answers.add(applied);
         return applied;
     }
@@ -97,6 +100,42 @@ final class Machine implements AutoCloseable {
     Applied apply(InternalRaftRequest.Builder command) {
         command.setHeader(RequestHeader.newBuilder().setID(log.size() + 100));
         return apply(Entry.Type.NORMAL, Command.of(command.build()));
+    }
+
+    /** Reads a deferred response in parts of a few bytes, as the member whose client waits does with a large one. */
+    private static Applied withKeyValues(Applied applied) {
+        if (applied.deferred() == null) return applied;
+        var outcome = applied.outcome() == null
+                ? null
+                : Outcome.ok(inParts(applied.deferred().open(Memory.unlimited()), 20));
+        return new Applied(
+                applied.requestId(),
+                outcome,
+                null,
+                applied.events(),
+                applied.leaseChanges(),
+                applied.membership(),
+                applied.compacted(),
+                applied.op());
+    }
+
+    /** Reads and closes. The parts must be the canonical encoding of the response, and as long as announced. */
+    static Message inParts(ResponseReader reader, long partBytes) {
+        try (reader) {
+            long sizeBytes = reader.prepare();
+            var parts = ByteString.EMPTY;
+            for (var part = reader.next(partBytes); part != null; part = reader.next(partBytes)) {
+                parts = parts.concat(ByteString.copyFrom(part));
+            }
+            var in = parts.newCodedInput();
+            in.setRecursionLimit(1000);
+            var response = reader.skeleton().getParserForType().parseFrom(in);
+            assertEquals(sizeBytes, parts.size());
+            assertEquals(response.toByteString(), parts);
+            return response;
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 
     Applied change(byte[] confChange) {
@@ -203,11 +242,11 @@ final class Machine implements AutoCloseable {
         var repeated = new ArrayList<Applied>();
         for (Entry entry : log.subList((int) state.appliedIndex(), log.size())) {
             // Entries come back from the log as bytes.
-            repeated.add(state.apply(new Entry(
+            repeated.add(withKeyValues(state.apply(new Entry(
                     entry.term(),
                     entry.index(),
                     entry.type(),
-                    Payload.of(entry.payload().bytes()))));
+                    Payload.of(entry.payload().bytes())))));
         }
         return repeated;
     }

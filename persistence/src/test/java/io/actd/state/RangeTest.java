@@ -179,7 +179,7 @@ class RangeTest {
     @Test
     void range_through_the_log_has_no_effect() { // spec FM-38
         var applied = machine.apply(Machine.command().setRange(get("a")));
-        assertEquals(List.of("a"), keys(Machine.ok(RangeResponse.class, applied)));
+        assertEquals(List.of(), keys(Machine.ok(RangeResponse.class, applied)));
         assertEquals(6, machine.put(put("a", "4")).getHeader().getRevision() - 1);
     }
 }

@@ -87,6 +87,8 @@ public enum Refusal {
     PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
     /** Only in actd: members of etcd go on serving corrupt data. Clients try another member. */
     STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
+    /** Only in actd, and the only error after which the request has certainly taken effect. Clients do not retry its code. */
+    RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
     DEADLINE_EXCEEDED(63, 4, "context deadline exceeded"),
     CANCELED(64, 1, "etcdserver: request canceled"),
     WATCH_CANCELED(65, 1, "etcdserver: watch canceled"),

@@ -30,6 +30,18 @@ public interface Backend extends AutoCloseable {
      */
     void write(WriteBatch batch, boolean sync);
 
+    /**
+     * Writes new rows of bucket {@code key} ahead of the batch to which they belong. {@link #get} and {@link #scan} find them at once.
+     * They become part of {@link #view views}, and survive a restart, only with the next {@link #write} of a row that sorts behind
+     * them.
+     *
+     * @param rows ascending, and behind all stored rows of the bucket
+     * @return false if this engine cannot do that; it has then written nothing
+     */
+    default boolean stage(WriteBatch rows) {
+        return false;
+    }
+
     /** Bytes on disk; may lag behind by about a second. */
     long sizeBytes();
 

@@ -57,6 +57,7 @@ final class Line {
     void end(AuditSink sink) {
         add('\n');
         sink.write(bytes, length);
+        if (bytes.length > 4 * MOST_BYTES) bytes = new byte[MOST_BYTES]; // each thread would keep its longest line
     }
 
     private void reserve(int more) {

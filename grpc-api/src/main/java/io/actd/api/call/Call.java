@@ -4,10 +4,14 @@ import com.google.protobuf.Message;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.Reads;
 import io.actd.door.Reply;
+import io.actd.environment.Memory;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
-import io.actd.state.LongRange;
+import io.actd.protocol.RequestException;
+import io.actd.state.DeferredResponse;
+import io.actd.state.ResponseReader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,7 @@ public final class Call implements Reply {
     private final Answer answer;
     private final Audit.@Nullable Entry audited;
     private final LongCalls longCalls;
+    private final Memory.Reservation requestMemory;
     private final CompletableFuture<GrpcStatus> ended = new CompletableFuture<>();
     private final long mark;
     /** Null if the call is not traced. */
@@ -31,8 +36,18 @@ public final class Call implements Reply {
     /** The refusal to send if there is no memory for the answer. */
     private Refusal noRoom = Refusal.TOO_MANY_REQUESTS;
 
-    /** @param audited null if the call is not written down */
-    Call(Method.Unary<?> method, Caller caller, Answer answer, LongCalls longCalls, Audit.@Nullable Entry audited) {
+    /**
+     * @param audited null if the call is not written down
+     * @param requestMemory closed when the call no longer needs its request
+     */
+    Call(
+            Method.Unary<?> method,
+            Caller caller,
+            Answer answer,
+            LongCalls longCalls,
+            Audit.@Nullable Entry audited,
+            Memory.Reservation requestMemory) {
+        this.requestMemory = requestMemory;
         this.audited = audited;
         this.method = method;
         this.caller = caller;
@@ -48,6 +63,7 @@ public final class Call implements Reply {
 
     /** The answer may take any time. From now on the call fails if its client leaves, or as {@link LongCalls} says. */
     public void mayWait(Runnable onFailure) {
+        requestMemory.close(); // the service limits such calls itself
         ended.thenAccept(status -> {
             if (!status.equals(GrpcStatus.OK)) onFailure.run();
         });
@@ -68,13 +84,46 @@ public final class Call implements Reply {
         }
     }
 
-    /** As {@link #done}, for a command: {@link Refusal#TOO_MANY_REQUESTS} would deny that it was carried out. */
-    public void carriedOut(Outcome outcome) {
-        noRoom = Refusal.TIMEOUT;
-        done(outcome);
+    /**
+     * Returns the reply for a write. Its response is read from the store on {@code encoding} if it is small, else while it is sent.
+     * If that fails, the client receives {@link Refusal#RESPONSE_DROPPED}: any other error would deny that the write was applied.
+     */
+    public Reply writeReply(Reads member, Executor encoding) {
+        noRoom = Refusal.RESPONSE_DROPPED;
+        return new Reply() {
+            @Override
+            public void done(Outcome outcome) {
+                Call.this.done(outcome);
+            }
+
+            @Override
+            public Runnable prepare(DeferredResponse response) {
+                try {
+                    var reader = response.open(member.memory().of(Memory.Holder.REPLIES));
+                    return () -> encoding.execute(() -> sendWriteResponse(reader, member));
+                } catch (RequestException noMemory) {
+                    return () -> refuse(Refusal.RESPONSE_DROPPED);
+                }
+            }
+        };
+    }
+
+    private void sendWriteResponse(ResponseReader reader, Reads member) {
+        if (reader.isSmall()) {
+            try (reader) {
+                ok(reader.readAll());
+            } catch (RuntimeException e) {
+                broken(StreamedResponse.dropped(e));
+            }
+            return;
+        }
+        var response = new StreamedResponse(() -> reader, member.listExecutor(), true);
+        LongAnswer.FORGOTTEN.register(response, reader::close);
+        if (!ok(response, reader.skeleton())) reader.close();
     }
 
     public void ok(Message response) {
+        requestMemory.close();
         if (caller.stoppedWaiting()) {
             refuse(Refusal.DEADLINE_EXCEEDED);
             return;
@@ -91,12 +140,18 @@ public final class Call implements Reply {
         }
     }
 
-    /** Answers with a range that is read while it is sent; {@code open} begins to read. */
-    public void ok(Supplier<LongRange> open, Reads member) {
+    /** Answers a read with a response that is read from the store while it is sent; {@code open} begins to read. */
+    public void ok(Supplier<ResponseReader> open, Reads member) {
+        ok(new StreamedResponse(open, member.listExecutor(), false), null);
+    }
+
+    /** False if the response will not be sent. */
+    private boolean ok(StreamedResponse response, @Nullable Message skeleton) {
         if (caller.stoppedWaiting()) refuse(Refusal.DEADLINE_EXCEEDED);
-        else if (answer.ok(open, member.listExecutor())) {
-            ended(GrpcStatus.OK, null);
-        }
+        requestMemory.close();
+        if (!answer.ok(response)) return false;
+        ended(GrpcStatus.OK, skeleton);
+        return true;
     }
 
     public void refuse(Refusal refusal) {
@@ -104,6 +159,13 @@ public final class Call implements Reply {
     }
 
     public void fail(GrpcStatus status) {
+        requestMemory.close();
+        if (answer.failed(status)) ended(status, null);
+    }
+
+    /** Answers that the deadline has passed. The request is still being served, so it keeps its memory. */
+    public void expire() {
+        var status = GrpcStatus.of(Refusal.DEADLINE_EXCEEDED);
         if (answer.failed(status)) ended(status, null);
     }
 

@@ -3,9 +3,11 @@ package io.actd.api.call;
 import com.google.protobuf.Message;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.Reads;
+import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.state.RequestChecks;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -16,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The steps of every call, in this order: it is counted, let in or refused, served by its method, and counted again. */
 public final class CallChain {
-    private static final long MOST_HELD_BYTES = 32L << 20;
-    private static final long HELD_CALL_BYTES = 1 << 10;
+    /** Heap that a waiting call takes besides the bytes of its request. */
+    private static final long CALL_BYTES = 768;
+    /** The same for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
 
     private final Reads member;
     private final BiFunction<Caller, Permission, @Nullable Refusal> rights;
@@ -26,7 +30,7 @@ public final class CallChain {
     private final LongCalls longCalls;
     private final Duration electionTimeout;
     private final @Nullable Audit audit;
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final Memory.Share calls;
 
     /**
      * @param rights identifies the caller; null if it has the permission
@@ -42,6 +46,7 @@ public final class CallChain {
             @Nullable Audit audit) {
         this.audit = audit;
         this.member = member;
+        this.calls = member.memory().of(Memory.Holder.CALLS);
         this.rights = rights;
         this.metrics = metrics;
         this.longCalls = new LongCalls(member, system, electionTimeout);
@@ -50,32 +55,23 @@ public final class CallChain {
 
     /** Never throws; the answer comes now or later, on any thread. */
     public <Q extends Message> Call serve(Method.Unary<Q> method, Q request, Caller caller, Answer answer) {
-        var call = new Call(
-                method,
-                caller,
-                answer,
-                longCalls,
-                audit == null ? null : audit.begin(method.descriptor(), request, caller));
-        if (audit == null || audit.room().isDone()) serve(method, request, call);
-        else hold(audit, method, request, call);
+        var memory = calls.reserve();
+        var audited = audit == null ? null : audit.begin(method.descriptor(), request, caller);
+        var call = new Call(method, caller, answer, longCalls, audited, memory);
+        if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request)) call.refuse(Refusal.TOO_MANY_REQUESTS);
+        else if (audit == null || audit.room().isDone()) serve(method, request, call);
+        else audit.room().thenRunAsync(() -> serve(method, request, call), member.blockingExecutor());
         return call;
     }
 
-    /** The call begins when its line in the audit log finds room. */
-    private <Q extends Message> void hold(Audit log, Method.Unary<Q> method, Q request, Call call) {
-        long bytes = HELD_CALL_BYTES + request.getSerializedSize();
-        if (heldBytes.addAndGet(bytes) > MOST_HELD_BYTES) {
-            heldBytes.addAndGet(-bytes);
-            call.refuse(Refusal.TOO_MANY_REQUESTS);
-            return;
-        }
-        log.room()
-                .thenRunAsync(
-                        () -> {
-                            heldBytes.addAndGet(-bytes);
-                            serve(method, request, call);
-                        },
-                        member.blockingExecutor());
+    private static long heapBytes(Message request) {
+        int operations = request instanceof TxnRequest txn ? RequestChecks.operations(txn) : 0;
+        return CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
+    }
+
+    /** An overloaded member still reports its status. */
+    private static boolean isStatus(Method method, Message request) {
+        return method.tellsHowTheMemberIs() && request.getSerializedSize() == 0;
     }
 
     private <Q extends Message> void serve(Method.Unary<Q> method, Q request, Call call) {

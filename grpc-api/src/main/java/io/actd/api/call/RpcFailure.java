@@ -3,6 +3,7 @@ package io.actd.api.call;
 import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.ReadOvertaken;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.RequestException;
 import java.io.Serial;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ public final class RpcFailure extends RuntimeException {
         return switch (failure) {
             case RpcFailure known -> known;
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+            case RequestException rejected -> new RpcFailure(rejected.refusal());
             case ReadOvertaken overtaken -> new RpcFailure(Refusal.COMPACTED);
             case BackendClosed closed -> new RpcFailure(Refusal.STOPPED);
             default -> {

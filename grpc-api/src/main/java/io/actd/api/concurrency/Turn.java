@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
 import io.actd.mvcc.KeyRange;
+import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.ReadRevision;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
@@ -85,8 +87,11 @@ final class Turn {
 
     /** Runs in the applier, which must not search a long line. */
     private CompletionStage<Won> waitInLine(Place mine) {
-        if (!lines.member().state().store().isLarger(Lines.all(name), 0, SHORT_LINE, Long.MAX_VALUE))
-            return waitForOlder(mine, false);
+        var store = lines.member().state().store();
+        long shortLine = (long) SHORT_LINE * MvccStore.MIN_KEY_COST_BYTES;
+        if (store.readCost(Lines.all(name), ReadRevision.of(store.revision()), 0, shortLine)
+                        .bytes()
+                <= shortLine) return waitForOlder(mine, false);
         return CompletableFuture.completedStage(mine)
                 .thenComposeAsync(
                         same -> waitForOlder(mine, false), lines.member().blockingExecutor());

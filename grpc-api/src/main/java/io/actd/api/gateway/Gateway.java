@@ -5,15 +5,13 @@ import com.google.protobuf.Message;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
-import io.actd.api.call.LongAnswer;
 import io.actd.api.call.Metadata;
 import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamedResponse;
 import io.actd.api.limit.WaitingCalls;
 import io.actd.environment.Memory;
-import io.actd.protocol.Refusal;
-import io.actd.state.LongRange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -125,7 +121,7 @@ public final class Gateway {
         var answer = new JsonAnswer(
                 headers.trailers(),
                 replies,
-                (open, reads, to) -> sendLong(request, open, reads, to),
+                (response, to) -> sendLong(request, response, to),
                 left -> streams.waiting().whenLeft(headers.caller().address(), left));
         bodies.whole(request).whenComplete((body, failure) -> {
             if (failure == null) serve(method, body, headers.caller(), answer);
@@ -138,16 +134,15 @@ public final class Gateway {
         try {
             var call = chain.serve(method, bodies.message(body, method.requests()), caller, answer);
             if (caller.deadlineNanos() == 0 || answer.isDone()) return;
-            var timer = materializer.scheduleOnce(
-                    DurationConverters.toScala(caller.patience()), () -> call.refuse(Refusal.DEADLINE_EXCEEDED));
+            var timer = materializer.scheduleOnce(DurationConverters.toScala(caller.patience()), call::expire);
             answer.whenComplete((response, none) -> timer.cancel());
         } catch (RuntimeException | StackOverflowError e) {
             answer.failed(RpcFailure.of(e).status());
         }
     }
 
-    private void sendLong(HttpRequest request, Supplier<LongRange> open, Executor reads, JsonAnswer answer) {
-        var json = LongAnswer.of(open, new JsonRange(), reads, replies);
+    private void sendLong(HttpRequest request, StreamedResponse response, JsonAnswer answer) {
+        var json = response.source(JsonTranscoder::inParts);
         streams.begin(json, request).whenComplete((begun, failure) -> {
             if (failure != null) answer.failed(RpcFailure.of(failure).status());
             else answer.complete(JsonResponses.ok(Source.from(begun.first()).concat(begun.second())));

@@ -4,40 +4,38 @@ import com.google.protobuf.Message;
 import io.actd.api.call.Answer;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.Pending;
+import io.actd.api.call.StreamedResponse;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.environment.Memory;
 import io.actd.protocol.api.PutResponse;
-import io.actd.state.LongRange;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The answer of a unary call as JSON: the very future that the connection waits for. */
 final class JsonAnswer extends Pending<HttpResponse> implements Answer {
-    /** How a long range is answered. */
-    @FunctionalInterface
-    interface LongRanges {
-        void answer(Supplier<LongRange> open, Executor reads, JsonAnswer answer);
-    }
-
     private static final PutAnswers PUTS = new PutAnswers();
 
     private final boolean trailers;
     private final Memory.Share replies;
-    private final LongRanges ranges;
+    private final BiConsumer<StreamedResponse, JsonAnswer> streams;
     private final UnaryOperator<Runnable> whenLeft;
 
     /**
      * @param trailers the client takes headers behind the answer, too
      * @param replies what answers may hold
+     * @param streams completes the answer with a streamed response
      * @param whenLeft as {@link io.actd.api.limit.WaitingCalls#whenLeft}, because a connection of HTTP/1 abandons no response
      */
-    JsonAnswer(boolean trailers, Memory.Share replies, LongRanges ranges, UnaryOperator<Runnable> whenLeft) {
+    JsonAnswer(
+            boolean trailers,
+            Memory.Share replies,
+            BiConsumer<StreamedResponse, JsonAnswer> streams,
+            UnaryOperator<Runnable> whenLeft) {
         this.whenLeft = whenLeft;
         this.trailers = trailers;
         this.replies = replies;
-        this.ranges = ranges;
+        this.streams = streams;
     }
 
     @Override
@@ -51,9 +49,9 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     }
 
     @Override
-    public boolean ok(Supplier<LongRange> open, Executor reads) {
+    public boolean ok(StreamedResponse response) {
         if (isDone()) return false;
-        ranges.answer(open, reads, this);
+        streams.accept(response, this);
         return true;
     }
 

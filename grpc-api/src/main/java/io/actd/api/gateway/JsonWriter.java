@@ -4,15 +4,12 @@ import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.WireFormat;
 import io.actd.api.call.GrpcStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Base64;
 
 /** Writes messages as JSON: names as in the {@code .proto}, defaults left out (spec wire.md §8.2). */
 final class JsonWriter {
@@ -68,7 +65,7 @@ final class JsonWriter {
 
     static byte[] written(int messageBytes, Content content) {
         var bytes = new ByteArrayOutputStream(messageBytes + messageBytes / 2 + ROOM_BYTES);
-        try (var out = FACTORY.createGenerator(bytes, JsonEncoding.UTF8)) {
+        try (var out = generator(bytes)) {
             content.write(out);
         } catch (IOException e) {
             throw new UncheckedIOException("memory does not fail to be written", e);
@@ -76,58 +73,12 @@ final class JsonWriter {
         return bytes.toByteArray();
     }
 
-    /** Translates the encoding of a message, which has no defaults either. That is much faster than asking a message for each field. */
+    static JsonGenerator generator(OutputStream bytes) throws IOException {
+        return FACTORY.createGenerator(bytes, JsonEncoding.UTF8);
+    }
+
     static void write(Message message, JsonGenerator out) throws IOException {
-        writeFields(
-                JsonType.of(message.getDescriptorForType()), CodedInputStream.newInstance(message.toByteArray()), out);
-    }
-
-    private static void writeFields(JsonType type, CodedInputStream in, JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        for (int tag = in.readTag(); tag != 0; tag = in.getLastTag()) {
-            var field = type.field(WireFormat.getTagFieldNumber(tag));
-            if (field == null) {
-                in.skipField(tag);
-                in.readTag();
-                continue;
-            }
-            out.writeFieldName(type.name(field));
-            if (field.isRepeated()) out.writeStartArray();
-            do writeValue(field, in, out);
-            while (in.readTag() == tag);
-            if (field.isRepeated()) out.writeEndArray();
-        }
-        out.writeEndObject();
-    }
-
-    private static void writeValue(FieldDescriptor field, CodedInputStream in, JsonGenerator out) throws IOException {
-        if (field.isPackable()) throw unused(field);
-        switch (field.getType()) {
-            case MESSAGE -> {
-                int outer = in.pushLimit(in.readRawVarint32());
-                writeFields(JsonType.of(field.getMessageType()), in, out);
-                in.popLimit(outer);
-            }
-            case BYTES -> {
-                var text = Base64.getEncoder().encode(in.readByteArray());
-                out.writeRawUTF8String(text, 0, text.length);
-            }
-            case INT64 -> out.writeString(Long.toString(in.readInt64()));
-            case UINT64 -> out.writeString(Long.toUnsignedString(in.readUInt64()));
-            case UINT32 -> out.writeNumber(Integer.toUnsignedLong(in.readUInt32()));
-            case BOOL -> out.writeBoolean(in.readBool());
-            case STRING -> out.writeString(in.readString());
-            case ENUM -> {
-                int number = in.readEnum();
-                var known = field.getEnumType().findValueByNumber(number);
-                if (known == null) out.writeNumber(number);
-                else out.writeString(known.getName());
-            }
-            default -> throw unused(field);
-        }
-    }
-
-    private static IllegalStateException unused(FieldDescriptor field) {
-        return new IllegalStateException(field.getFullName() + " is of a kind that no answer of etcd has");
+        var bytes = message.toByteArray();
+        new JsonTranscoder(message.getDescriptorForType(), bytes.length, out).write(bytes);
     }
 }

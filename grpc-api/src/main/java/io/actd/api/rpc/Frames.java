@@ -6,14 +6,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.actd.api.call.GrpcStatus;
-import io.actd.api.call.LongAnswer;
 import io.actd.api.call.RpcFailure;
-import io.actd.state.LongRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
  * gRPC's framing: one flag byte, four bytes of length, the message.
@@ -123,16 +121,20 @@ public final class Frames {
     }
 
     /** A message in parts; the length of the whole message goes before the first part. */
-    static final class Parts implements LongAnswer.Writer {
+    static final class Parts implements UnaryOperator<byte[]> {
+        private final int sizeBytes;
         private boolean begun;
 
+        Parts(int sizeBytes) {
+            this.sizeBytes = sizeBytes;
+        }
+
         @Override
-        public byte @Nullable [] next(LongRange range, int storedBytes) {
-            var part = range.nextEncoded(storedBytes);
-            if (begun || part == null) return part;
+        public byte[] apply(byte[] part) {
+            if (begun) return part;
             begun = true;
             byte[] frame = new byte[PREFIX_BYTES + part.length];
-            setLength(frame, (int) range.sizeBytes());
+            setLength(frame, sizeBytes);
             System.arraycopy(part, 0, frame, PREFIX_BYTES, part.length);
             return frame;
         }

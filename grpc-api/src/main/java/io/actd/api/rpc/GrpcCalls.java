@@ -5,23 +5,20 @@ import io.actd.api.call.Answer;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
-import io.actd.api.call.LongAnswer;
 import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamedResponse;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.metrics.Limit;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
-import io.actd.state.LongRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -97,8 +94,8 @@ public final class GrpcCalls {
         }
 
         @Override
-        public boolean ok(Supplier<LongRange> open, Executor reads) {
-            return complete(Answers.message(LongAnswer.of(open, new Frames.Parts(), reads, replies)));
+        public boolean ok(StreamedResponse response) {
+            return complete(Answers.message(response.source((type, size) -> new Frames.Parts(size))));
         }
 
         @Override

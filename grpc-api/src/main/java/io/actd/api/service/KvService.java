@@ -31,7 +31,7 @@ public final class KvService {
     private final boolean learnerReads;
     private final Executor encoding;
 
-    /** @param encoding where large answers are encoded, so that the applier need not */
+    /** @param encoding where the key-values of write responses are read and encoded, so that the applier need not */
     public KvService(
             Reads member, Proposer proposer, Access access, ApiConfig config, ApiMetrics metrics, Executor encoding) {
         this.metrics = metrics;
@@ -61,7 +61,7 @@ public final class KvService {
             call.refuse(refusal);
             return;
         }
-        var read = new RangeRead(member, access, request, call, metrics);
+        var read = new KvRead(member, access, new KvRead.Range(request), call, metrics);
         if (request.getSerializable() && !access.isFromElsewhere(call.caller())) read.run(); // spec RG-2
         else member.linearizableRead(read); // spec RG-1
     }
@@ -70,7 +70,7 @@ public final class KvService {
         var command = proposer.command(call.caller()).setPut(request).build();
         if (proposer.refusedForSpace(command, call)) return;
         var refusal = RequestChecks.check(request);
-        if (refusal == null) propose(command, request.getPrevKv(), call);
+        if (refusal == null) propose(command, call);
         else call.refuse(refusal);
     }
 
@@ -81,7 +81,7 @@ public final class KvService {
             return;
         }
         var command = proposer.command(call.caller()).setDeleteRange(request).build();
-        propose(command, request.getPrevKv(), call);
+        propose(command, call);
     }
 
     private void txn(TxnRequest request, Call call) {
@@ -92,7 +92,7 @@ public final class KvService {
         var command = proposer.command(call.caller()).setTxn(request).build();
         if (proposer.refusedForSpace(command, call)) return;
         var refusal = RequestChecks.check(request, maxTxnOps);
-        if (refusal == null) propose(command, true, call);
+        if (refusal == null) propose(command, call);
         else call.refuse(refusal);
     }
 
@@ -103,12 +103,7 @@ public final class KvService {
             call.refuse(refusal);
             return;
         }
-        var whole = new StateRead(
-                call,
-                () -> access.read(call.caller(), checks -> checks.read(request), () -> member.state()
-                        .readOnlyTxn(request)),
-                metrics::ranged);
-        var read = new TxnRead(member, request, call, whole);
+        var read = new KvRead(member, access, new KvRead.Txn(request), call, metrics);
         if (RequestChecks.isSerializable(request)) read.run();
         else member.linearizableRead(read);
     }
@@ -130,9 +125,7 @@ public final class KvService {
         else call.done(outcome);
     }
 
-    /** The applier delivers outcomes. An answer full of pairs takes long to encode, so another thread does that. */
-    private void propose(InternalRaftRequest command, boolean answersWithPairs, Call call) {
-        if (!answersWithPairs) proposer.propose(command, call);
-        else proposer.propose(command, call, outcome -> encoding.execute(() -> call.carriedOut(outcome)));
+    private void propose(InternalRaftRequest command, Call call) {
+        proposer.propose(command, call, call.writeReply(member, encoding));
     }
 }

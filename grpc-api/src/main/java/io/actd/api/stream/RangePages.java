@@ -2,89 +2,92 @@ package io.actd.api.stream;
 
 import com.google.protobuf.ByteString;
 import io.actd.api.call.RpcFailure;
+import io.actd.environment.Memory;
+import io.actd.mvcc.KeyRange;
+import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.ReadRevision;
 import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.ResponseHeader;
 import io.actd.state.StateMachine;
-import java.util.Optional;
-import org.apache.pekko.japi.Pair;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The position of a RangeStream, which reads pages of one range at one revision (spec RS-4). Immutable; each page gives the next
- * position.
- *
- * @param request as the client sent it
- * @param from first key not sent yet
- * @param sentPairs pairs sent so far
- * @param pagePairs pairs to ask for next (spec RS-6)
- * @param first what the first page said, or null before it
- * @param finished the last chunk was sent
- */
-record RangePages(
-        RangeRequest request,
-        ByteString from,
-        long sentPairs,
-        long pagePairs,
-        @Nullable First first,
-        boolean finished) {
-    private static final long FIRST_PAGE_PAIRS = 10;
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+/** The chunks of a RangeStream: pages of one range at one revision (spec RS-4). One thread at a time; must be closed. */
+final class RangePages {
+    /** The chunks that a slow client retains: the message, its encoding, and the chunk before it in the connection. */
+    private static final int RETAINED_CHUNKS = 3;
+    /** A chunk has about this fraction of the memory for responses, so that many streams can run at the same time. */
+    private static final int CHUNKS_PER_SHARE = 128;
 
+    private final StateMachine state;
+    private final RangeRequest request;
+    private final Memory.Reservation memory;
+    private final long chunkBytes;
+    private ByteString from;
+    private long sent;
     /** Header and count belong to the last chunk, but are those of the first page (spec H-2, RS-3). */
-    record First(ResponseHeader header, long revision, long count) {}
+    private @Nullable RangeResponse first;
 
-    static RangePages of(RangeRequest request) {
-        return new RangePages(request, request.getKey(), 0, FIRST_PAGE_PAIRS, null, false);
+    private boolean finished;
+
+    /** @param maxChunkBytes a chunk ends with the key-value that exceeds this, or sooner (spec RS-6) */
+    RangePages(StateMachine state, RangeRequest request, Memory.Share share, long maxChunkBytes) {
+        this.state = state;
+        this.request = request;
+        this.memory = share.reserve();
+        this.chunkBytes = Math.min(maxChunkBytes, share.limitBytes() / CHUNKS_PER_SHARE);
+        this.from = request.getKey();
     }
 
-    /** The next chunk and where to go on; empty at the end. Throws {@link RpcFailure} if the revision is gone. */
-    Optional<Pair<RangePages, RangeResponse>> next(StateMachine state, long targetBytes) {
-        if (finished) return Optional.empty();
-        var page = read(state);
-        var begun = first != null ? first : firstOf(page);
-        long sent = sentPairs + page.getKvsCount();
-        boolean limitReached = request.getLimit() > 0 && sent >= request.getLimit();
-        boolean last = !page.getMore() || limitReached;
-        var chunk = RangeResponse.newBuilder().addAllKvs(page.getKvsList());
-        if (last) {
-            chunk.setHeader(begun.header()).setCount(begun.count()).setMore(limitReached && begun.count() > sent);
+    /** The next chunk; null at the end. Throws {@link RpcFailure} if the revision is gone, or there is no memory for the chunk. */
+    @Nullable
+    RangeResponse next() {
+        if (finished) return null;
+        var page = read();
+        long pageBytes = Math.max(page.getSerializedSize(), (long) page.getKvsCount() * MvccStore.MIN_KEY_COST_BYTES);
+        if (!memory.tryResize(Math.max(memory.bytes(), request.getSerializedSize() + RETAINED_CHUNKS * pageBytes))) {
+            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         }
-        var built = chunk.build();
-        var then = new RangePages(
-                request,
-                last ? from : page.getKvs(page.getKvsCount() - 1).getKey().concat(ZERO),
-                sent,
-                resized(built.getSerializedSize(), targetBytes),
-                begun,
-                last);
-        return Optional.of(Pair.create(then, built));
+        if (first == null) first = page.toBuilder().clearKvs().build();
+        sent += page.getKvsCount();
+        boolean limitReached = request.getLimit() > 0 && sent >= request.getLimit();
+        finished = !page.getMore() || limitReached;
+        var chunk = RangeResponse.newBuilder().addAllKvs(page.getKvsList());
+        if (finished) {
+            chunk.setHeader(first.getHeader())
+                    .setCount(first.getCount())
+                    .setMore(limitReached && first.getCount() > sent);
+        } else {
+            from = remainder()
+                    .after(page.getKvs(page.getKvsCount() - 1).getKey())
+                    .key();
+        }
+        return chunk.build();
     }
 
-    private RangeResponse read(StateMachine state) {
-        long limit = request.getLimit() > 0 ? Math.min(pagePairs, request.getLimit() - sentPairs) : pagePairs;
+    private KeyRange remainder() {
+        return KeyRange.of(from, request.getRangeEnd());
+    }
+
+    private RangeResponse read() {
+        long revision = request.getRevision() > 0 || first == null
+                ? request.getRevision()
+                : first.getHeader().getRevision();
+        var store = state.store();
+        var at = ReadRevision.of(revision > 0 ? revision : store.revision());
+        var cost = store.readCost(remainder(), at, request.getLimit() - sent, chunkBytes);
         var page = request.toBuilder()
                 .setKey(from)
-                .setLimit(limit)
-                .setRevision(first == null ? request.getRevision() : first.revision())
-                .build();
-        return switch (state.range(page)) {
+                .setLimit(Math.max(1, cost.keyValues()))
+                .setRevision(revision);
+        return switch (state.range(page.build())) {
             case Outcome.Ok ok -> (RangeResponse) ok.response();
             case Outcome.Refused refused -> throw new RpcFailure(refused.refusal());
         };
     }
 
-    private First firstOf(RangeResponse page) {
-        long revision = request.getRevision() > 0
-                ? request.getRevision()
-                : page.getHeader().getRevision();
-        return new First(page.getHeader(), revision, page.getCount());
-    }
-
-    /** Doubled below half of the target, halved above twice of it (spec RS-6). */
-    private long resized(int bytes, long targetBytes) {
-        if (bytes < targetBytes / 2) return pagePairs * 2;
-        return bytes > targetBytes * 2 ? Math.max(1, pagePairs / 2) : pagePairs;
+    void close() {
+        memory.close();
     }
 }

@@ -5,11 +5,13 @@ import static io.actd.api.call.Permission.CHECKED_LATER;
 
 import io.actd.api.auth.Access;
 import io.actd.api.call.Caller;
+import io.actd.api.call.LongAnswer;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
 import io.actd.door.Leases;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
+import io.actd.environment.Memory;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
@@ -141,9 +143,13 @@ public final class Streams {
         var lists = member.listExecutor();
         // Order by key is what pages come in; a target without an order would sort within each page.
         var byKey = request.toBuilder().clearSortOrder().clearSortTarget().build();
-        return Source.unfoldAsync(
-                        RangePages.of(byKey),
-                        position -> CompletableFuture.supplyAsync(() -> position.next(state, maxRequestBytes), lists))
+        var replies = member.memory().of(Memory.Holder.REPLIES);
+        return LongAnswer.of(
+                        () -> {
+                            var pages = new RangePages(state, byKey, replies, maxRequestBytes);
+                            return new LongAnswer.Parts<>(pages::next, pages::close);
+                        },
+                        lists)
                 .map(chunk ->
                         RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
     }

@@ -1,0 +1,106 @@
+package io.actd.api.service;
+
+import io.actd.api.auth.Access;
+import io.actd.api.call.Call;
+import io.actd.api.metrics.ApiMetrics;
+import io.actd.door.ReadTask;
+import io.actd.door.Reads;
+import io.actd.environment.Memory;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.state.AuthChecks;
+import io.actd.state.ResponseReader;
+import io.actd.state.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Range or a read-only Txn (spec TX-17) that is ready to run. A small one is answered on the thread that releases it. A long one
+ * is read on threads that may block, while its response is sent.
+ */
+record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics metrics) implements ReadTask {
+    /** The two kinds of request. */
+    sealed interface Query {
+        @Nullable
+        Refusal permitted(AuthChecks checks);
+
+        boolean isLong(StateMachine state);
+
+        Outcome read(StateMachine state);
+
+        ResponseReader open(StateMachine state, Memory.Share memory);
+    }
+
+    record Range(RangeRequest request) implements Query {
+        @Override
+        public @Nullable Refusal permitted(AuthChecks checks) {
+            return checks.read(request);
+        }
+
+        @Override
+        public boolean isLong(StateMachine state) {
+            return state.isLong(request) && state.store().refusalAt(request.getRevision()) == null;
+        }
+
+        @Override
+        public Outcome read(StateMachine state) {
+            return state.range(request);
+        }
+
+        @Override
+        public ResponseReader open(StateMachine state, Memory.Share memory) {
+            return state.openRange(request, memory);
+        }
+    }
+
+    record Txn(TxnRequest request) implements Query {
+        @Override
+        public @Nullable Refusal permitted(AuthChecks checks) {
+            return checks.read(request);
+        }
+
+        @Override
+        public boolean isLong(StateMachine state) {
+            return state.isLong(request);
+        }
+
+        @Override
+        public Outcome read(StateMachine state) {
+            return state.readOnlyTxn(request);
+        }
+
+        @Override
+        public ResponseReader open(StateMachine state, Memory.Share memory) {
+            return state.openTxn(request, memory);
+        }
+    }
+
+    @Override
+    public void run() {
+        if (!query.isLong(member.state())) new StateRead(call, this::read, metrics::ranged).run();
+        else if (!access.refuses(call, query::permitted)) call.ok(this::open, member);
+    }
+
+    private Outcome read() {
+        return access.read(call.caller(), query::permitted, () -> query.read(member.state()));
+    }
+
+    /** Only this is timed: the rest takes as long as the client does. */
+    private ResponseReader open() {
+        long begun = System.nanoTime();
+        boolean opened = false;
+        try {
+            var reader = query.open(member.state(), member.memory().of(Memory.Holder.REPLIES));
+            opened = true;
+            return reader;
+        } finally {
+            metrics.ranged(opened, System.nanoTime() - begun);
+        }
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        call.refuse(refusal);
+    }
+}
