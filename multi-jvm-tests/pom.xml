@@ -7,7 +7,7 @@
   <description>Real processes under real clients and real faults</description>
 
   <properties>
-    <!-- actd: the packaged product. etcd: Debian's etcd, to check the tests themselves. -->
+    <!-- actd: the packaged product. etcd: the etcd of bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>
   </properties>

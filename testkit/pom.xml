@@ -9,5 +9,6 @@
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-environment</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
   </dependencies>
 </project>

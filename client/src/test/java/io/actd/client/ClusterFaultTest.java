@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.Etcd;
 import io.actd.client.Call.Effect;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.MoveLeaderResponse;
@@ -135,7 +136,7 @@ class ClusterFaultTest {
     private void start(Target target) throws IOException {
         var program = target == Target.ACTD
                 ? System.getProperty("actd.command", "../bin/actd")
-                : System.getProperty("etcd", "etcd");
+                : Etcd.program("etcd");
         var peers = new ArrayList<String>();
         for (int i = 0; i < 3; i++) peers.add("http://127.0.0.1:" + Ports.free());
         var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);

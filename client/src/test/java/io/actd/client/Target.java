@@ -1,5 +1,6 @@
 package io.actd.client;
 
+import io.actd.testkit.Etcd;
 import io.actd.node.Actd;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 
-/** The servers for tests of the client: a member of actd in this JVM, and the installed etcd ({@code -Detcd=…} names another). */
+/** The servers for tests of the client: a member of actd in this JVM, and a process of etcd. */
 public enum Target {
     ACTD,
     ETCD;
@@ -60,18 +61,12 @@ public enum Target {
     }
 
     private static Server etcd(String url, Map<String, String> flags, Path dir) throws Exception {
-        var command = new ArrayList<>(List.of(System.getProperty("etcd", "etcd")));
+        var command = new ArrayList<>(List.of(Etcd.program("etcd")));
         flags.forEach((name, value) -> command.add("--" + name + "=" + value));
-        Process process;
-        try {
-            process = new ProcessBuilder(command)
+        var process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve("etcd.log").toFile())
                     .start();
-        } catch (IOException e) {
-            Assumptions.abort("no etcd here: " + e.getMessage());
-            throw e;
-        }
         while (process.isAlive() && !answers(url)) LockSupport.parkNanos(1_000_000);
         return new Server() {
             @Override

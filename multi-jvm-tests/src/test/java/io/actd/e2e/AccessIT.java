@@ -8,6 +8,7 @@ import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
+import io.actd.testkit.Etcd;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
@@ -43,13 +44,13 @@ class AccessIT {
 
     private Command.Result etcdctl(List<String> endpoints, String certificate, String... words) {
         var all = new ArrayList<>(List.of(
-                "etcdctl",
+                Etcd.program("etcdctl"),
                 "--endpoints=" + String.join(",", endpoints),
                 "--cacert=" + directory.resolve("ca.crt"),
                 "--cert=" + directory.resolve(certificate + ".crt"),
                 "--key=" + directory.resolve(certificate + ".key")));
         all.addAll(List.of(words));
-        return Command.run(all, Map.of("ETCDCTL_API", "3"), "");
+        return Command.run(all, Map.of(), "");
     }
 
     /** Runs an etcdctl command as root, with the certificate alone. */

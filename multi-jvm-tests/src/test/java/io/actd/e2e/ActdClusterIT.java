@@ -7,6 +7,7 @@ import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.LogLines;
 import io.actd.e2e.server.Target;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +65,15 @@ class ActdClusterIT {
         List<String> others = new ArrayList<>(all);
         others.remove(place);
 
-        launch("watch.log", "etcdctl", "--endpoints", String.join(",", all), "watch", "--prefix", "key", "-w=fields");
+        launch(
+                "watch.log",
+                Etcd.program("etcdctl"),
+                "--endpoints",
+                String.join(",", all),
+                "watch",
+                "--prefix",
+                "key",
+                "-w=fields");
         LogLines watched = LogLines.of(dir.resolve("watch.log"));
         Await.until("the watch is there", TIMEOUT, () -> {
             etcdctl(all, "put", "key", "first");
@@ -153,7 +162,8 @@ class ActdClusterIT {
     }
 
     private static Command.Result etcdctl(List<String> endpoints, String... words) {
-        List<String> line = new ArrayList<>(List.of("etcdctl", "--endpoints", String.join(",", endpoints)));
+        List<String> line =
+                new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", String.join(",", endpoints)));
         line.addAll(List.of(words));
         return Command.run(line, Map.of(), "");
     }

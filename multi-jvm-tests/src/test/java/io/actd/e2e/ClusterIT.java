@@ -20,6 +20,7 @@ import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -461,7 +462,7 @@ class ClusterIT {
     }
 
     private static Command.Result etcdctl(String endpoints, String... command) {
-        List<String> words = new ArrayList<>(List.of("etcdctl", "--endpoints", endpoints));
+        List<String> words = new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", endpoints));
         words.addAll(List.of(command));
         return Command.run(words, Map.of(), "");
     }

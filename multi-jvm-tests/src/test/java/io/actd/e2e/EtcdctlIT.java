@@ -9,6 +9,7 @@ import io.actd.e2e.server.LogLines;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.testkit.Etcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Debian's etcdctl 3.4.23 prints the same for actd as for Debian's etcd. */
+/** etcdctl prints the same for actd as for etcd. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdctlIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -48,7 +49,7 @@ class EtcdctlIT {
     @Order(1)
     void simpleOutput_isThatOfTheSpecification() {
         assertEquals("OK\n", out("put", "foo", "bar"));
-        assertTrue(out("endpoint", "hashkv").endsWith(", 3305255506\n"), "vector of §17.1");
+        assertTrue(out("endpoint", "hashkv").contains(", 3305255506, "), "vector of §17.1");
         assertEquals("OK\nfoo\nbar\n", out("put", "--prev-kv", "foo", "b2"));
         assertEquals("foo\nb2\n", out("get", "foo"));
         assertEquals("foo\n\n", out("get", "foo", "--keys-only"));
@@ -131,8 +132,8 @@ class EtcdctlIT {
             play("", "endpoint", "status", "-w", format);
             play("", "member", "list", "-w", format);
             play("", "endpoint", "health", "-w", format);
+            play("", "alarm", "list", "-w", format);
         }
-        play("", "alarm", "list"); // in other formats etcd 3.4 omits the header that H-2 requires
         play("", "alarm", "disarm");
         play("", "endpoint", "status", "-w", "table");
         play("", "check", "perf", "--load", "nonsense");
@@ -239,7 +240,7 @@ class EtcdctlIT {
     }
 
     private static List<String> words(ServerProcess of, String... command) {
-        List<String> words = new ArrayList<>(List.of("etcdctl", "--endpoints", of.endpoint()));
+        List<String> words = new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", of.endpoint()));
         words.addAll(List.of(command));
         return words;
     }
@@ -260,7 +261,7 @@ class EtcdctlIT {
                     .replaceAll(ID_FIELDS, "$1ID")
                     .replaceAll("\\b[0-9a-f]{13,16}\\b", "HEX")
                     .replaceAll("(remaining\\(|\"ttl\":|\"TTL\" : )(29[0-9]|300)", "$1LEFT")
-                    .replaceAll("(?i)(took\"? ?[:=] ?\"?)[0-9.]+[mµ]?s", "$1TIME");
+                    .replaceAll("(?i)(took\"? ?[:=]? ?\"?)[0-9.]+[mµ]?s", "$1TIME");
             boolean status = command.contains("status");
             boolean hash = command.contains("hashkv");
             return "exit " + result.exitCode() + "\n"

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
-import io.actd.e2e.server.Target;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
@@ -380,7 +379,7 @@ class JetcdIT {
         assertEquals(
                 "http://" + server.endpoint(),
                 members.get(0).getClientURIs().get(0).toString());
-        assertEquals(Target.underTest() == Target.ETCD, status.getVersion().equals("3.4.23"));
+        assertEquals("3.7.1", status.getVersion());
     }
 
     private void assertRefused(String text, CompletableFuture<?> answer) {

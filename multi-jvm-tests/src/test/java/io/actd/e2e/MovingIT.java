@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.Rpc;
-import io.actd.e2e.server.BuiltEtcd;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerConfig;
@@ -17,6 +16,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.testkit.Etcd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ class MovingIT {
     }
 
     private static String ctl(ServerProcess member, String... words) {
-        return run(BuiltEtcd.program("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
+        return run(Etcd.program("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
     }
 
     private static String actdutl(Object... words) {
@@ -148,7 +148,7 @@ class MovingIT {
 
     @Test
     void clusterOfEtcd_becomesOneOfActd_andOneOfEtcdAgain() throws Exception {
-        var etcd = cluster(Target.BUILT_ETCD, 3);
+        var etcd = cluster(Target.ETCD, 3);
         var members = start(etcd);
         fill(members.getFirst(), KEYS);
         Members.awaitEqualHashes(members);
@@ -163,7 +163,7 @@ class MovingIT {
         var meanwhile = Contents.of(members.getFirst());
         members.forEach(ServerProcess::terminate);
 
-        members = start(moved(actd, Target.BUILT_ETCD, "export"));
+        members = start(moved(actd, Target.ETCD, "export"));
         for (var member : members) assertEquals(meanwhile, Contents.of(member));
         Members.put(members.getLast(), "written", "by etcd");
         Members.awaitEqualHashes(members);
@@ -173,7 +173,7 @@ class MovingIT {
         var file = servers.newDirectory().resolve("snapshot.db");
         ctl(member, "snapshot", "save", file.toString());
         assertEquals(
-                run(BuiltEtcd.program("etcdutl"), Map.of(), "snapshot", "status", file.toString()),
+                run(Etcd.program("etcdutl"), Map.of(), "snapshot", "status", file.toString()),
                 actdutl("snapshot", "status", file));
         return file;
     }
@@ -196,7 +196,7 @@ class MovingIT {
     @Test
     @Tag("soak")
     void snapshots_areRestoredByEither() throws Exception {
-        var first = servers.start(Target.BUILT_ETCD);
+        var first = servers.start(Target.ETCD);
         fill(first, 5_000);
         var before = Contents.of(first);
 
@@ -207,9 +207,9 @@ class MovingIT {
         Members.awaitEqualHashes(members);
         for (var member : members) assertEquals(before, Contents.of(member));
 
-        var etcd = cluster(Target.BUILT_ETCD, 1).getFirst();
+        var etcd = cluster(Target.ETCD, 1).getFirst();
         run(
-                BuiltEtcd.program("etcdutl"),
+                Etcd.program("etcdutl"),
                 Map.of(),
                 restore(snapshot(members.getFirst()), etcd).toArray(String[]::new));
         assertEquals(before, Contents.of(servers.launch(etcd).awaitReady()));

@@ -10,6 +10,7 @@ import io.actd.e2e.server.Members;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.testkit.Authority;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -93,7 +94,7 @@ class TlsIT {
     private Command.Result etcdctl(int port, String certificate) {
         return Command.run(
                 List.of(
-                        "etcdctl",
+                        Etcd.program("etcdctl"),
                         "--endpoints=" + SecureCluster.url(port),
                         "--cacert=" + directory.resolve("ca.crt"),
                         "--cert=" + directory.resolve(certificate + ".crt"),
@@ -101,7 +102,7 @@ class TlsIT {
                         "put",
                         "a",
                         "b"),
-                Map.of("ETCDCTL_API", "3"),
+                Map.of(),
                 "");
     }
 

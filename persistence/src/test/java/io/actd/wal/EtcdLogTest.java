@@ -13,16 +13,15 @@ import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +38,6 @@ class EtcdLogTest {
 
     @BeforeEach
     void freePorts() throws IOException {
-        Assumptions.assumeTrue(installed("etcd") && installed("etcdctl"), "no etcd on the path");
         clientUrl = "http://127.0.0.1:" + Ports.free();
         peerUrl = "http://127.0.0.1:" + Ports.free();
     }
@@ -88,7 +86,7 @@ class EtcdLogTest {
 
     private void whileEtcdRuns(Story story) throws Exception {
         var etcd = new ProcessBuilder(
-                        "etcd",
+                        Etcd.program("etcd"),
                         "--name=n1",
                         "--data-dir=" + directory.resolve("data"),
                         "--listen-client-urls=" + clientUrl,
@@ -120,11 +118,15 @@ class EtcdLogTest {
     }
 
     private List<String> etcdctl(String... arguments) throws Exception {
-        var command = Stream.concat(Stream.of("etcdctl", "--endpoints=" + clientUrl), Stream.of(arguments))
+        var command = Stream.concat(
+                        Stream.of(
+                                Etcd.program("etcdctl"),
+                                "--endpoints=" + clientUrl,
+                                "--dial-timeout=20s",
+                                "--command-timeout=20s"),
+                        Stream.of(arguments))
                 .toList();
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("ETCDCTL_API", "3");
-        var process = builder.start();
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         var out = process.inputReader(StandardCharsets.UTF_8).lines().toList();
         assertEquals(0, process.waitFor(), () -> command + " " + out);
         return out;
@@ -156,10 +158,5 @@ class EtcdLogTest {
     /** Spec FM-42: field 2, the method, after the id. */
     private static boolean startsAsV2(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1).contains("/0/");
-    }
-
-    private static boolean installed(String program) {
-        return Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(d -> Files.isExecutable(Path.of(d).resolve(program)));
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.testkit.Etcd;
 import io.actd.client.Bytes;
 import io.actd.client.Op;
 import io.actd.client.ServerTest;
@@ -165,12 +166,7 @@ class RecipesTest extends ServerTest {
     void etcdctl_shares_the_lock() throws Exception {
         var mutex = new InterProcessMutex(store, session, "shared");
         var hold = mutex.acquire();
-        Process etcdctl;
-        try {
-            etcdctl = new ProcessBuilder("etcdctl", "--endpoints=" + server.url(), "lock", "shared").start();
-        } catch (IOException e) {
-            etcdctl = Assumptions.abort("no etcdctl here");
-        }
+        var etcdctl = new ProcessBuilder(Etcd.program("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared").start();
         try (var out = etcdctl.inputReader()) {
             while (store.get(Op.get(prefix("shared/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
             assertFalse(out.ready());

@@ -5,7 +5,6 @@ import com.google.protobuf.GeneratedMessageV3;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.LeaseRevokeResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -23,7 +22,6 @@ public final class NewerFields {
     public static final int LEASE_TARGET = 4;
 
     private static final int LEASES = 2;
-    private static final int HASH_REVISION = 4;
 
     /** The LeaseLeases call. Its request is empty, and {@link #leases} reads the leases from its answer. */
     public static final MethodDescriptor<StatusRequest, LeaseRevokeResponse> LEASE_LEASES =
@@ -55,22 +53,6 @@ public final class NewerFields {
     public static void lease(Compare.Builder compare, long lease) {
         compare.setTargetValue(LEASE_TARGET);
         set(compare, COMPARE_LEASE, lease);
-    }
-
-    /** The revision that was hashed; 0 if the server does not return it. */
-    public static long hashRevision(HashKVResponse response) {
-        return response.getUnknownFields().getField(HASH_REVISION).getVarintList().stream()
-                .findFirst()
-                .orElse(0L);
-    }
-
-    /** The same answer without the hashed revision, as from an older server. */
-    public static HashKVResponse withoutHashRevision(HashKVResponse response) {
-        return response.toBuilder()
-                .setUnknownFields(UnknownFieldSet.newBuilder(response.getUnknownFields())
-                        .clearField(HASH_REVISION)
-                        .build())
-                .build();
     }
 
     private static void set(GeneratedMessageV3.Builder<?> message, int number, long value) {

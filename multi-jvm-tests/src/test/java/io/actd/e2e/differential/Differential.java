@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.actd.check.KeyRange;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.NewerFields;
-import io.actd.e2e.server.Target;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -23,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends one random sequence of requests to two new servers and stops at the first unknown difference. */
+/** Sends one random sequence of requests to two new servers and stops at the first difference. */
 public final class Differential {
     private static final int REMEMBERED_STEPS = 8;
     private static final int TTL_TOLERANCE_SECONDS = 2;
@@ -34,7 +33,6 @@ public final class Differential {
     private final Side actd;
     private final StoreView store = new StoreView();
     private final Deque<String> lastSteps = new ArrayDeque<>();
-    private int explained;
 
     private Differential(long seed, Side etcd, Side actd) {
         this.seed = seed;
@@ -45,12 +43,11 @@ public final class Differential {
     /**
      * The result of a run.
      *
-     * @param explained number of differences that {@link KnownDifferences} explains
-     * @param difference full description of the first unknown difference; empty if there was none
+     * @param difference full description of the first difference; empty if there was none
      */
-    public record Result(long seed, int steps, int explained, Optional<String> difference) {
+    public record Result(long seed, int steps, Optional<String> difference) {
         Result with(String more) {
-            return new Result(seed, steps, explained, difference.map(text -> text + "\n" + more));
+            return new Result(seed, steps, difference.map(text -> text + "\n" + more));
         }
     }
 
@@ -67,16 +64,16 @@ public final class Differential {
         for (int i = 0; i < steps; i++) {
             Optional<String> difference = playSafely(generator.next());
             if (difference.isPresent()) {
-                return new Result(seed, i, explained, Optional.of(story(i, difference.get())));
+                return new Result(seed, i, Optional.of(story(i, difference.get())));
             }
         }
         for (Step last : finalSteps()) {
             Optional<String> difference = playSafely(last);
             if (difference.isPresent()) {
-                return new Result(seed, steps, explained, Optional.of(story(steps, difference.get())));
+                return new Result(seed, steps, Optional.of(story(steps, difference.get())));
             }
         }
-        return new Result(seed, steps, explained, Optional.empty());
+        return new Result(seed, steps, Optional.empty());
     }
 
     private static List<Step> finalSteps() {
@@ -112,21 +109,12 @@ public final class Differential {
         if (step instanceof Step.AwaitWatches) {
             return awaitWatches();
         }
-        boolean crashesEtcd = KnownDifferences.anyCrashesEtcd(step);
-        if (crashesEtcd && Target.underTest() == Target.ETCD) {
-            return Optional.empty();
-        }
-        CompletableFuture<Outcome> first =
-                crashesEtcd ? CompletableFuture.completedFuture(new Outcome.NotAsked()) : etcd.start(step);
+        CompletableFuture<Outcome> first = etcd.start(step);
         CompletableFuture<Outcome> second = actd.start(step);
         Outcome ofEtcd = first.join();
         Outcome ofActd = second.join();
         store.learn(step, ofEtcd);
         if (equal(step, ofEtcd, ofActd)) {
-            return Optional.empty();
-        }
-        if (KnownDifferences.anyExplains(step, ofEtcd, ofActd)) {
-            explained++;
             return Optional.empty();
         }
         return Optional.of("  etcd: " + ofEtcd + "\n  actd: " + ofActd);
@@ -184,15 +172,9 @@ public final class Differential {
         boolean sameEnd = endOfEtcd.equals(ends(actd.answers(watcher.id())))
                 && endOfEtcd.isEmpty() != (watcher.isDoomed() || store.isCancelled(watcher));
         if (!sameEnd || store.isCancelled(watcher)) {
-            return sameEnd && oneBeginsWithOther(watcher, ofEtcd, ofActd);
+            return sameEnd && oneBeginsWithOther(ofEtcd, ofActd);
         }
-        List<Event> plainOfEtcd = withoutPrevious(ofEtcd);
-        if (!plainOfEtcd.equals(expected)) {
-            return KnownDifferences.anyExplainsEvents(watcher, plainOfEtcd, expected)
-                    && (withoutPrevious(ofActd).equals(expected)
-                            || (Target.underTest() == Target.ETCD && ofActd.equals(ofEtcd)));
-        }
-        return ofActd.equals(ofEtcd);
+        return withoutPrevious(ofEtcd).equals(expected) && ofActd.equals(ofEtcd);
     }
 
     private static List<Event> withoutPrevious(List<Event> events) {
@@ -200,22 +182,15 @@ public final class Differential {
     }
 
     /** A watcher may have been cancelled while it caught up, so one server may have sent fewer events than the other. */
-    private static boolean oneBeginsWithOther(StoreView.Watcher watcher, List<Event> etcd, List<Event> actd) {
-        List<Event> one = withoutRevision(watcher.compactedAtOpening(), etcd); // spec C-4
-        List<Event> other = withoutRevision(watcher.compactedAtOpening(), actd);
-        boolean wantsPrevious = watcher.request().getPrevKv();
-        int common = Math.min(one.size(), other.size());
+    private static boolean oneBeginsWithOther(List<Event> etcd, List<Event> actd) {
+        int common = Math.min(etcd.size(), actd.size());
         for (int i = 0; i < common; i++) {
-            boolean excused = wantsPrevious && KnownDifferences.losesPrevious(one.get(i), other.get(i));
-            if (!excused && !one.get(i).equals(other.get(i))) return false;
+            // etcd forgets the options of a cancelled watcher before it has sent the last events, so these may lack
+            // prev_kv.
+            Event ofEtcd = etcd.get(i);
+            if (!ofEtcd.equals(actd.get(i)) && !ofEtcd.equals(Differences.withoutPrevious(actd.get(i)))) return false;
         }
         return true;
-    }
-
-    private static List<Event> withoutRevision(long revision, List<Event> events) {
-        return events.stream()
-                .filter(event -> event.getKv().getModRevision() != revision)
-                .toList();
     }
 
     private static List<WatchResponse> ends(List<WatchResponse> answers) {

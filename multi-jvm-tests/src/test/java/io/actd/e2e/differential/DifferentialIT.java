@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** etcd 3.4.23 and actd give the same answers. For a long run use {@code multi-jvm-tests/differential}. */
+/** etcd and actd give the same answers. For a long run use {@code multi-jvm-tests/differential}. */
 class DifferentialIT {
     private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
 
@@ -23,9 +23,6 @@ class DifferentialIT {
     }
 
     private static void compare(long seed) {
-        Differential.Result result = DifferentialRun.freshServers(seed, STEPS);
-
-        result.difference().ifPresent(Assertions::fail);
-        System.out.printf("differential: seed %d, %d steps, %d known differences%n", seed, STEPS, result.explained());
+        DifferentialRun.freshServers(seed, STEPS).difference().ifPresent(Assertions::fail);
     }
 }

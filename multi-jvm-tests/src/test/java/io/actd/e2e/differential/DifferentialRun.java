@@ -8,15 +8,14 @@ import io.actd.e2e.server.Target;
 public final class DifferentialRun {
     private DifferentialRun() {}
 
-    /** Runs one seed after another until all steps are done. Exits with 1 at the first unknown difference. */
+    /** Runs one seed after another until all steps are done. Exits with 1 at the first difference. */
     public static void main(String[] args) {
         long left = option(args, "--ops", 100_000);
         long seed = option(args, "--seed", 1);
         int perSeed = (int) option(args, "--steps-per-seed", 5_000);
         while (left > 0) {
             Differential.Result result = freshServers(seed, (int) Math.min(left, perSeed));
-            System.out.println(
-                    "seed " + seed + ": " + result.steps() + " steps, " + result.explained() + " known differences");
+            System.out.println("seed " + seed + ": " + result.steps() + " steps");
             if (result.difference().isPresent()) {
                 System.out.println(result.difference().get());
                 System.exit(1);

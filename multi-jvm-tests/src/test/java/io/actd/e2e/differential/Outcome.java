@@ -14,9 +14,6 @@ sealed interface Outcome {
         }
     }
 
-    /** The step was not sent, because it would crash this server. */
-    record NotAsked() implements Outcome {}
-
     /** An error status. */
     record Failure(Status.Code code, String text) implements Outcome {
         static Failure of(Status status) {

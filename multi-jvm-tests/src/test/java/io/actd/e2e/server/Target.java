@@ -1,5 +1,6 @@
 package io.actd.e2e.server;
 
+import io.actd.testkit.Etcd;
 import java.util.List;
 
 /** A program that runs as the server. The system property {@code target} chooses the program under test. */
@@ -7,12 +8,10 @@ public enum Target {
     ACTD,
     /** The earlier build of {@code ./earlier}, from which tests upgrade members. */
     EARLIER_ACTD,
-    /** Debian's etcd. */
-    ETCD,
     /** The etcd version whose API actd serves. */
-    BUILT_ETCD;
+    ETCD;
 
-    /** The program under test: actd, or Debian's etcd with {@code -Dtarget=etcd}. */
+    /** The program under test: actd, or etcd with {@code -Dtarget=etcd}. */
     public static Target underTest() {
         return valueOf(System.getProperty("target", "actd").toUpperCase(java.util.Locale.ROOT));
     }
@@ -22,8 +21,7 @@ public enum Target {
         return switch (this) {
             case ACTD -> List.of(System.getProperty("actd.command", "../bin/actd"));
             case EARLIER_ACTD -> List.of(EarlierBuild.home() + "/bin/actd");
-            case ETCD -> List.of("etcd");
-            case BUILT_ETCD -> List.of(BuiltEtcd.program("etcd"));
+            case ETCD -> List.of(Etcd.program("etcd"));
         };
     }
 }

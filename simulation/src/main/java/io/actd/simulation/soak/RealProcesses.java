@@ -27,7 +27,7 @@ final class RealProcesses {
 
     /** Every test of every module except {@code multi-jvm-tests}, whose stories would take hours at this scale. */
     private static final String IN_FULL = """
-            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dleft.to.soak=nothing -Detcd="$(bench/get-etcd)" -Dactd.windows=10000 \
+            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dleft.to.soak=nothing -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dstories.scale=8 -Djoin.rounds=50""";
 
     /** The plug-ins for Pekko once more, with the newest Pekko and against etcd. */
