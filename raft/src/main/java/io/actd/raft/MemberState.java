@@ -106,12 +106,8 @@ final class MemberState {
      * wait for ever for the vote of the removed one.
      */
     long settledCommit() {
-        long first = unsettledConfChange();
+        long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), handedOutIndex), commitIndex);
         return first == 0 ? commitIndex : first - 1;
-    }
-
-    private long unsettledConfChange() {
-        return log.firstConfChangeBetween(Math.max(durability.commitIndex(), handedOutIndex), commitIndex);
     }
 
     /** Memory has no room for more entries until some of the present ones are durable in the store. */
@@ -344,7 +340,9 @@ final class MemberState {
 
     private List<Effect.Persist> persist(boolean saveCommit) {
         var now = new HardState(currentTerm, votedFor, commitIndex);
-        boolean unsettled = lastAsked.commitIndex() < unsettledConfChange();
+        // Each newly committed conf change needs a sync, also while an earlier one is being written: see
+        // settledCommit().
+        boolean unsettled = log.hasConfChangeBetween(Math.max(lastAsked.commitIndex(), handedOutIndex), commitIndex);
         boolean mustSync = step.mustPersist() || now.mustSyncAfter(lastAsked) || unsettled;
         boolean changed = !now.equals(lastAsked);
         if (!mustSync && !(saveCommit && changed)) {

@@ -171,6 +171,23 @@ class MembershipRulesTest {
         assertEquals(1, solo.seen(Effect.Commit.class).size());
     }
 
+    // A write without mustSync waits for the next entry, which may never come.
+    @Test
+    void secondChangeCommitted_whileTheFirstCommitIsBeingWritten_isSyncedToo() {
+        var changes = List.of(
+                new Entry(1, 1, Entry.Type.CONF_CHANGE, Store.payload("add 4")),
+                new Entry(1, 2, Entry.Type.CONF_CHANGE, Store.payload("add 5")));
+        var solo = Solo.inTerm(1);
+        solo.receive(new AppendEntries(2, 1, 1, EntryId.ZERO, changes, 0));
+        solo.holdDisk();
+        solo.receive(solo.heartbeat(1)).receive(solo.heartbeat(2)).tick(1);
+        solo.writeAll();
+        var synced = solo.seen(Effect.Persist.class).stream()
+                .filter(Effect.Persist::mustSync)
+                .toList();
+        assertEquals(2, synced.getLast().hardState().commitIndex());
+    }
+
     // Thesis §4.1: the new membership counts. An entry may already be on its smaller majority.
     @Test
     void memberRemoved_commitIsCountedAnew() {
