@@ -13,9 +13,7 @@ import io.actd.testkit.Authority;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.Client;
 import io.grpc.Status;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** TLS between members and with real clients (spec OP-110 to OP-117). */
 class TlsIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     @RegisterExtension
     final Servers servers = new Servers();
 
@@ -50,30 +50,31 @@ class TlsIT {
     @Test
     void clusterWithTls_servesJetcd_andGoesOnWithARenewedCertificate() throws Exception {
         var members = cluster.start();
-        try (var client = cluster.jetcd("alice").build()) {
-            client.getKVClient().put(bytes("a"), bytes("1")).get(60, TimeUnit.SECONDS);
-            for (var member : members)
-                member.log().await("established TCP streaming connection", Duration.ofSeconds(60));
-            cluster.authority().issue("member", "renewed", "127.0.0.1");
-            var restarted = members.get(2);
-            restarted.kill9();
-            Await.until("a surviving member answers", Duration.ofSeconds(60), () -> isPut(client, "a", "2"));
-            assertEquals("2", Members.get(restarted.restart(), "a"));
-        }
+        put(cluster.endpoints(), "a", "1");
+        for (var member : members) member.log().await("established TCP streaming connection", TIMEOUT);
+        cluster.authority().issue("member", "renewed", "127.0.0.1");
+        var restarted = members.get(2);
+        restarted.kill9();
+        // Not to the killed member: the error of a request on its broken connection depends on timing.
+        put(cluster.endpoints().subList(0, 2), "a", "2");
+        assertEquals("2", Members.get(restarted.restart(), "a"));
     }
 
-    /** False if jetcd chose its connection to a killed member. gRPC reports that as UNAVAILABLE, or as a closed channel. */
-    private static boolean isPut(Client client, String key, String value) {
-        try {
-            client.getKVClient()
-                    .put(bytes(key), bytes(value))
-                    .orTimeout(60, TimeUnit.SECONDS)
-                    .join();
-            return true;
-        } catch (CompletionException e) {
-            var status = Status.fromThrowable(e);
-            if (status.getCode() == Status.Code.UNAVAILABLE || status.getCause() instanceof IOException) return false;
-            throw e;
+    /** Puts with jetcd over TLS, as soon as the cluster has a leader. */
+    private void put(List<String> endpoints, String key, String value) throws Exception {
+        try (var client = cluster.jetcd("alice")
+                .endpoints(endpoints.toArray(String[]::new))
+                .build()) {
+            Await.answer(key + " is put", TIMEOUT, () -> {
+                try {
+                    return client.getKVClient()
+                            .put(bytes(key), bytes(value))
+                            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .join();
+                } catch (CompletionException e) {
+                    throw Status.fromThrowable(e).asRuntimeException();
+                }
+            });
         }
     }
 
