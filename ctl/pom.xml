@@ -22,6 +22,7 @@
     <!-- In a tool, log messages of the storage are not wanted. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

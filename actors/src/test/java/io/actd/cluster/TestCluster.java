@@ -11,9 +11,7 @@ import io.actd.peer.PeerConfig;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
+import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,9 +87,8 @@ final class TestCluster implements AutoCloseable {
     /** As {@link #ofThreeOverSockets}, but none is started. */
     static TestCluster overSockets(Path dir, int queueMessages) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
-        var ports = freePorts(3);
         var founders = LongStream.rangeClosed(1, 3)
-                .mapToObj(id -> founder(id, "http://127.0.0.1:" + ports.get((int) id - 1)))
+                .mapToObj(id -> founder(id, "http://127.0.0.1:" + Ports.free()))
                 .toList();
         var queues = "pekko.remote.artery.advanced.outbound-message-queue-size = " + queueMessages;
         for (var self : founders) {
@@ -103,18 +100,6 @@ final class TestCluster implements AutoCloseable {
             cluster.members.put(self.getID(), new TestMember(config, system));
         }
         return cluster;
-    }
-
-    /** Finds free ports. All are kept open until the last is found, so that they differ. */
-    private static List<Integer> freePorts(int howMany) {
-        if (howMany == 0) return List.of();
-        try (var socket = new ServerSocket(0)) {
-            var ports = new ArrayList<>(freePorts(howMany - 1));
-            ports.add(socket.getLocalPort());
-            return ports;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static TestCluster started(TestCluster cluster) {

@@ -7,6 +7,7 @@ import io.actd.environment.Failpoints;
 import io.actd.environment.Memory;
 import io.actd.environment.Memory.Holder;
 import io.actd.environment.SystemDisk;
+import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -118,7 +119,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
 
     /** Starts a member on a free port. */
     static ArteryMember start(long memberId) {
-        return new ArteryMember(Samples.CLUSTER, memberId, "http://127.0.0.1:0");
+        return new ArteryMember(Samples.CLUSTER, memberId, "http://127.0.0.1:" + Ports.free());
     }
 
     /**
@@ -152,7 +153,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
     static ArteryMember startWithQueues(long memberId, int messages) {
         var settings = "pekko.remote.artery.advanced { outbound-message-queue-size = " + messages
                 + ", outbound-large-message-queue-size = " + messages + " }";
-        return new ArteryMember(Samples.CLUSTER, memberId, "http://127.0.0.1:0", settings, false);
+        return new ArteryMember(Samples.CLUSTER, memberId, "http://127.0.0.1:" + Ports.free(), settings, false);
     }
 
     /** Starts a member that opens its inbox only after a message for it was lost. Returns then. */

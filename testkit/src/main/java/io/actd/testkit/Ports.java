@@ -1,21 +1,33 @@
 package io.actd.testkit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Free ports of this machine. */
+/**
+ * Free ports on loopback for tests. Thread-safe.
+ *
+ * <p>Several JVMs run tests at once, and a port looks free to all of them until its server has started, and again while that server
+ * restarts. So a JVM reserves a block of ports by listening on the first port of the block, and returns only ports of its own blocks.
+ */
 public final class Ports {
     private static final int LOWEST = 12_000;
     /** Many systems use higher ports for outgoing connections, so a free port could be taken before the server binds it. */
     private static final int END = 32_000;
 
-    /** Tests run in parallel, and a server may not listen on its port all the time. */
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+    private static final int BLOCK_SIZE = 100;
+    private static final int BLOCKS = (END - LOWEST) / BLOCK_SIZE;
+    /** Beyond this number a JVM releases its oldest block. */
+    private static final int MAX_RESERVED_BLOCKS = 20;
+
+    private static final Deque<ServerSocket> reservations = new ArrayDeque<>();
+    private static int next = LOWEST;
 
     private Ports() {}
 
@@ -24,17 +36,38 @@ public final class Ports {
         return IntStream.generate(Ports::free).limit(howMany).toArray();
     }
 
-    /** A port on loopback at which no process listens, and that was not returned lately. */
-    public static int free() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(LOWEST, END);
-            if (GIVEN.size() > (END - LOWEST) / 2) GIVEN.clear();
-            if (!GIVEN.add(port)) continue;
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException e) {
-                // taken
+    /** A port at which no process listens, and that neither this JVM nor another one that still runs has returned recently. */
+    public static synchronized int free() {
+        try {
+            while (true) {
+                if (next % BLOCK_SIZE == 0) next = reserveBlock() + 1;
+                try (var socket = listen(next++)) {
+                    if (socket != null) return socket.getLocalPort();
+                }
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the first port of the block. */
+    private static int reserveBlock() throws IOException {
+        int start = ThreadLocalRandom.current().nextInt(BLOCKS);
+        for (int i = 0; i < BLOCKS; i++) {
+            var reservation = listen(LOWEST + (start + i) % BLOCKS * BLOCK_SIZE);
+            if (reservation == null) continue;
+            reservations.add(reservation);
+            if (reservations.size() > MAX_RESERVED_BLOCKS) reservations.remove().close();
+            return reservation.getLocalPort();
+        }
+        throw new IOException("no free block of ports between " + LOWEST + " and " + END);
+    }
+
+    private static @Nullable ServerSocket listen(int port) {
+        try {
+            return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+        } catch (IOException inUse) {
+            return null;
         }
     }
 }

@@ -1,8 +1,7 @@
 package io.actd.ctl.remote;
 
+import io.actd.testkit.Ports;
 import io.actd.node.Actd;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -15,7 +14,7 @@ final class Server {
     }
 
     static String peerUrl() throws Exception {
-        return "http://127.0.0.1:" + freePort();
+        return "http://127.0.0.1:" + Ports.free();
     }
 
     /** Starts a member in a new or an existing data directory. */
@@ -33,11 +32,5 @@ final class Server {
                 peers,
                 "initial-cluster",
                 "default=" + peers));
-    }
-
-    private static int freePort() throws Exception {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
 import io.actd.node.tracing.Collector.Received;
+import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,10 +95,7 @@ class TracingTest {
 
     @Test
     void collectorIsAway_nobodyWaitsForIt() throws Exception {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = Ports.free();
         try (var member = member("127.0.0.1:" + port, 1_000_000);
                 var client = Client.builder()
                         .endpoints(member.clientUrls().getFirst())
