@@ -27,6 +27,8 @@ public final class Memory {
         CONNECTIONS(5, 256),
         /** Requests of unary calls that wait for their response, for example for a read index. */
         CALLS(4, 256),
+        /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
+        OPEN_CALLS(5, 256),
         /** Commands taken from clients and not answered yet. */
         PROPOSALS(10, 256),
         /** Messages to other members that have not left this process. */

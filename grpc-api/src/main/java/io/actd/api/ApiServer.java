@@ -13,6 +13,7 @@ import io.actd.api.gateway.Gateway;
 import io.actd.api.http.HttpPages;
 import io.actd.api.http2.Http2Settings;
 import io.actd.api.limit.ClientLimits;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.api.limit.WaitingCalls;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.rpc.GrpcCalls;
@@ -88,7 +89,7 @@ public final class ApiServer {
             this.materializer = SystemMaterializer.get(system).materializer();
             this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
             var access = new Access(member, config.login());
-            var table = methods(system, member, access, config, metrics, serving);
+            var table = methods(system, member, access, config, metrics, serving, limits);
             var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
             this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
             this.patience = system.settings().config().getDuration("actd.api.request-patience");
@@ -167,7 +168,8 @@ public final class ApiServer {
             Access access,
             ApiConfig config,
             ApiMetrics metrics,
-            BooleanSupplier serving) {
+            BooleanSupplier serving,
+            ClientLimits limits) {
         var table = new MethodTable(services(), metrics);
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
         var proposer = new Proposer(member, member, access, config.maxRequestBytes());
@@ -177,10 +179,11 @@ public final class ApiServer {
         new MaintenanceService(member, member, proposer, access, config, metrics).into(table);
         new AuthService(member, member, proposer, access, config.login()).into(table);
         new HealthService(serving).into(table);
-        var lines = new Lines(member, member, member, proposer, access);
+        var openCalls = new OpenCallBudget(member.memory().of(Memory.Holder.OPEN_CALLS), limits);
+        var lines = new Lines(member, member, member, proposer, access, openCalls);
         new LockService(lines).into(table);
         new ElectionService(lines).into(table);
-        new Streams(member, member, member, access, config.maxRequestBytes()).into(table);
+        new Streams(member, member, member, access, openCalls, config.maxRequestBytes()).into(table);
         table.requireComplete();
         return table;
     }

@@ -179,6 +179,20 @@ class GatewayTest {
     }
 
     @Test
+    void waitersLeaseIsRevoked_failsAtOnce() throws Exception { // spec LK-6
+        var name = "{\"name\":\"" + base64("revoked") + "\"";
+        post("/v3/lock/lock", name + "}");
+        post("/v3/lease/grant", "{\"TTL\":600,\"ID\":77}");
+        var waiter = client.sendAsync(
+                post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(name + ",\"lease\":77}")),
+                HttpResponse.BodyHandlers.ofString());
+        LiveServer.await("in line", () -> count("revoked/") == 2);
+        post("/v3/lease/revoke", "{\"ID\":77}");
+        var body = waiter.get(20, TimeUnit.SECONDS).body();
+        assertTrue(body.contains("mutex: session is expired"), body);
+    }
+
+    @Test
     void clientCancelsOneCallOfItsConnection_theKeyGoes() throws Exception { // spec LK-8
         var lock = "{\"name\":\"" + base64("cancelled") + "\"}";
         post("/v3/lock/lock", lock);

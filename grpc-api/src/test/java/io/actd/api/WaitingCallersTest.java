@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.api.config.ApiConfig;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.api.metrics.ApiMetrics;
+import io.actd.environment.Memory;
 import io.actd.member.MemberApi;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
@@ -17,8 +19,12 @@ import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseLeasesRequest;
 import io.actd.protocol.api.LeaseLeasesResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.election.CampaignRequest;
 import io.actd.protocol.election.CampaignResponse;
@@ -32,6 +38,7 @@ import io.actd.protocol.lock.LockResponse;
 import io.actd.protocol.lock.UnlockRequest;
 import io.actd.protocol.lock.UnlockResponse;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -50,8 +57,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Callers of Lock and Campaign that wait, where recorded answers show nothing or etcd does badly. */
 class WaitingCallersTest {
     private static final ByteString NAME = LiveServer.bytes("l");
+    private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1_000_000]);
+    private static final String TOO_MANY = "UNKNOWN etcdserver: too many requests";
 
     private final AtomicInteger watches = new AtomicInteger();
+    private final Memory memory = Memory.ofHeap(128 << 20);
+    private final Memory.Share openCalls = memory.of(Memory.Holder.OPEN_CALLS);
     private LiveServer server;
 
     @BeforeEach
@@ -63,6 +74,7 @@ class WaitingCallersTest {
         return (MemberApi) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MemberApi.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("watchHub")) watches.incrementAndGet();
+                    if (method.getName().equals("memory")) return memory;
                     return method.invoke(member, arguments);
                 });
     }
@@ -188,25 +200,32 @@ class WaitingCallersTest {
     }
 
     @Test
-    void campaignerThatLostItsKey_isNotToldThatItLeads() throws Exception { // spec EL-10
+    void campaignerLosesItsKey_failsAtOnce() throws Exception { // spec EL-10
         lease(1);
         lease(2);
-        var first = campaign(1).next().getLeader();
+        campaign(1).next();
         var second = campaign(2);
         LiveServer.await("in line", () -> keys() == 2);
         unlock(LiveServer.bytes("l/2"));
-        resign(first);
         assertEquals("UNKNOWN mutex: session is expired", second.status());
     }
 
     private Answered<CampaignRequest, CampaignResponse> campaign(long lease) {
-        var request = CampaignRequest.newBuilder().setName(NAME).setLease(lease).build();
+        return campaign(server.channel(), lease, ByteString.EMPTY);
+    }
+
+    private static Answered<CampaignRequest, CampaignResponse> campaign(Channel channel, long lease, ByteString value) {
+        var request = CampaignRequest.newBuilder()
+                .setName(NAME)
+                .setLease(lease)
+                .setValue(value)
+                .build();
         var method = LiveServer.unary(
                 "v3electionpb.Election/Campaign",
                 CampaignRequest.getDefaultInstance(),
                 CampaignResponse.getDefaultInstance());
         var answered = new Answered<CampaignRequest, CampaignResponse>();
-        ClientCalls.asyncUnaryCall(server.channel().newCall(method, CallOptions.DEFAULT), request, answered);
+        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, answered);
         return answered;
     }
 
@@ -231,6 +250,12 @@ class WaitingCallersTest {
     @Test
     void observerWithoutRights_isToldSo() throws Exception { // spec EL-9
         root();
+        assertEquals(
+                "UNKNOWN etcdserver: user name is empty",
+                observe(server.channel()).status());
+    }
+
+    private static Answered<LeaderRequest, LeaderResponse> observe(Channel channel) {
         var method = LiveServer.method(
                 io.grpc.MethodDescriptor.MethodType.SERVER_STREAMING,
                 "v3electionpb.Election/Observe",
@@ -238,9 +263,87 @@ class WaitingCallersTest {
                 LeaderResponse.getDefaultInstance());
         var observer = new Answered<LeaderRequest, LeaderResponse>();
         ClientCalls.asyncServerStreamingCall(
-                server.channel().newCall(method, CallOptions.DEFAULT),
+                channel.newCall(method, CallOptions.DEFAULT),
                 LeaderRequest.newBuilder().setName(NAME).build(),
                 observer);
-        assertEquals("UNKNOWN etcdserver: user name is empty", observer.status());
+        return observer;
+    }
+
+    @Test
+    void waitersLeaseIsRevoked_failsAtOnce_andTheOthersKeepWaiting() throws Exception { // spec LK-6
+        var calls = new ArrayList<Answered<LockRequest, LockResponse>>();
+        for (int lease = 1; lease <= 3; lease++) {
+            lease(lease);
+            calls.add(lock(lease, CallOptions.DEFAULT));
+            LiveServer.await("in line", () -> keys() == calls.size());
+        }
+        var revoke = LeaseRevokeRequest.newBuilder().setID(2).build();
+        server.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
+        assertEquals("UNKNOWN mutex: session is expired", calls.get(1).status());
+        assertTrue(calls.get(2).isQuiet());
+        unlock(calls.get(0).next().getKey());
+        assertEquals(LiveServer.bytes("l/3"), calls.get(2).next().getKey());
+        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+    }
+
+    @Test
+    void largeWaiters_areLimitedPerConnectionAndInTotal() throws Exception {
+        for (int lease = 1; lease <= 9; lease++) lease(lease);
+        campaign(1).next();
+        var channels = List.of(server.newChannel(), server.newChannel());
+        long lease = 1;
+        for (var channel : channels) {
+            for (int i = 0; i < 3; i++) {
+                long before = openCalls.heldBytes();
+                campaign(channel, ++lease, MEGABYTE);
+                LiveServer.await("it waits", () -> openCalls.heldBytes() > before);
+            }
+            assertEquals(TOO_MANY, campaign(channel, 8, MEGABYTE).status());
+            LiveServer.await("its key goes", () -> keys() == 1 + openCalls.heldBytes() / MEGABYTE.size());
+        }
+        assertEquals(TOO_MANY, campaign(server.channel(), 9, MEGABYTE).status());
+        channels.forEach(channel -> channel.shutdownNow());
+        LiveServer.await("all is free", () -> openCalls.heldBytes() == 0 && keys() == 1);
+    }
+
+    @Test
+    void observersOfALargeLeader_areLimited() throws Exception {
+        lease(1);
+        campaign(server.channel(), 1, MEGABYTE).next();
+        var observers = new ArrayList<Answered<LeaderRequest, LeaderResponse>>();
+        for (int i = 0; i < 3; i++) {
+            observers.add(observe(server.channel()));
+            assertEquals(MEGABYTE, observers.getLast().next().getKv().getValue());
+        }
+        assertEquals(TOO_MANY, observe(server.channel()).status());
+        observers.forEach(Answered::cancel);
+        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+    }
+
+    @Test
+    void budgetIsFull_aFreeLockAndOneKeepAliveStreamAreStillServed() throws Exception {
+        lease(1);
+        openCalls.take(openCalls.limitBytes());
+        lock(1, CallOptions.DEFAULT).next();
+        assertEquals(600, keepAlive(1).next().getTTL());
+        assertEquals(TOO_MANY, keepAlive(1).status());
+        openCalls.free(openCalls.limitBytes());
+        var second = keepAlive(1);
+        second.next();
+        assertEquals(OpenCallBudget.STREAM_BYTES, openCalls.heldBytes());
+        second.cancel();
+        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+    }
+
+    private Answered<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(long lease) {
+        var method = LiveServer.method(
+                io.grpc.MethodDescriptor.MethodType.BIDI_STREAMING,
+                "etcdserverpb.Lease/LeaseKeepAlive",
+                LeaseKeepAliveRequest.getDefaultInstance(),
+                LeaseKeepAliveResponse.getDefaultInstance());
+        var answered = new Answered<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
+        ClientCalls.asyncBidiStreamingCall(server.channel().newCall(method, CallOptions.DEFAULT), answered)
+                .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        return answered;
     }
 }

@@ -14,21 +14,23 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A watch that waits until a key is deleted. */
+/** A watch that waits until one of a few keys is deleted. */
 final class Deletion implements WatchOutlet {
     private final CompletableFuture<ActorRef<WatchStream.Command>> stream = new CompletableFuture<>();
     private final CompletableFuture<Done> over = new CompletableFuture<>();
-    private final BooleanSupplier isThere;
+    private final BooleanSupplier allThere;
 
     /**
-     * Watches from now on, and looks once whether the key is still there. A watch from an earlier revision would read all changes
+     * Watches from now on, and looks once whether the keys are still there. A watch from an earlier revision would read all changes
      * since then: with thousands of callers that begin to wait while others write, this took minutes.
      */
-    Deletion(ActorRef<WatchHub.Command> hub, ByteString key, BooleanSupplier isThere) {
-        this.isThere = isThere;
-        var create = WatchCreateRequest.newBuilder().setKey(key).addFilters(WatchCreateRequest.FilterType.NOPUT);
-        var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-        tell(new WatchStream.Request(request, () -> {}));
+    Deletion(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allThere) {
+        this.allThere = allThere;
+        for (var key : keys) {
+            var create = WatchCreateRequest.newBuilder().setKey(key).addFilters(WatchCreateRequest.FilterType.NOPUT);
+            var request = WatchRequest.newBuilder().setCreateRequest(create).build();
+            tell(new WatchStream.Request(request, () -> {}));
+        }
         hub.tell(new WatchHub.Open(this, stream));
     }
 
@@ -36,7 +38,7 @@ final class Deletion implements WatchOutlet {
         stream.thenAccept(opened -> opened.tell(command));
     }
 
-    /** Completed when the key was deleted, or may have been: the caller then looks whether it is there. */
+    /** Completed when a key was deleted, or may have been: the caller then looks which keys are there. */
     CompletableFuture<Done> over() {
         return over;
     }
@@ -49,10 +51,11 @@ final class Deletion implements WatchOutlet {
     public void send(List<WatchResponse> responses) {
         tell(WatchStream.Delivered.INSTANCE);
         for (var response : responses) {
-            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !isThere.getAsBoolean());
+            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !allThere.getAsBoolean());
             if (!deleted && !response.getCanceled()) continue;
             close();
-            over.complete(Done.getInstance());
+            if (Lines.isRejected(response)) over.completeExceptionally(Lines.failure(response.getCancelReason()));
+            else over.complete(Done.getInstance());
         }
     }
 

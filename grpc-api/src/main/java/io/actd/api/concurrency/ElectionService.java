@@ -6,8 +6,11 @@ import com.google.protobuf.ByteString;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
 import io.actd.api.call.MethodTable;
+import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.api.stream.WatchBridge;
 import io.actd.mvcc.KeyRange;
+import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -113,29 +116,45 @@ public final class ElectionService {
 
     /** Reports one leader after the other (spec EL-6). */
     private Source<LeaderResponse, NotUsed> observe(LeaderRequest request, Caller caller) {
-        return Source.repeat(request.getName())
+        var observer = new Observer(request.getName(), caller, lines.budget().open(caller.address()));
+        observer.hold(0);
+        return Source.repeat(observer.name())
                 .flatMapConcat(name -> Source.completionStageSource(
-                        lines.first(name, caller).thenApply(first -> reign(name, first, caller))));
+                        lines.first(name, caller).thenApply(first -> reign(observer, first))))
+                .watchTermination((none, ended) -> {
+                    ended.whenComplete((done, failure) -> observer.memory().close());
+                    return none;
+                });
+    }
+
+    /** One Observe stream. */
+    private record Observer(ByteString name, Caller caller, OpenCallBudget.Reservation memory) {
+        /** Reserves memory for the stream, the one within it that follows a leader, the name and that leader's key-value. */
+        void hold(long leaderBytes) {
+            if (!memory.growTo(2 * OpenCallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
+                throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        }
     }
 
     /** The proclamations of one leader, until its key is deleted. */
-    private Source<LeaderResponse, NotUsed> reign(ByteString name, RangeResponse first, Caller caller) {
+    private Source<LeaderResponse, NotUsed> reign(Observer observer, RangeResponse first) {
         long from = first.getHeader().getRevision() + 1;
-        if (first.getKvsCount() > 0) return reign(response(first.getHeader(), first.getKvs(0)), from, caller);
-        return events(Lines.all(name), from, caller)
+        if (first.getKvsCount() > 0) return reign(observer, response(first.getHeader(), first.getKvs(0)), from);
+        return events(Lines.all(observer.name()), from, observer.caller())
                 .filter(event -> event.second().getType() == Event.EventType.PUT)
                 .take(1)
                 .flatMapConcat(event -> {
                     var kv = event.second().getKv();
                     var header = event.first().toBuilder().setRevision(kv.getModRevision());
-                    return reign(response(header.build(), kv), kv.getModRevision() + 1, caller);
+                    return reign(observer, response(header.build(), kv), kv.getModRevision() + 1);
                 });
     }
 
-    private Source<LeaderResponse, NotUsed> reign(LeaderResponse first, long from, Caller caller) {
+    private Source<LeaderResponse, NotUsed> reign(Observer observer, LeaderResponse first, long from) {
+        observer.hold(first.getSerializedSize());
         var key = KeyRange.of(first.getKv().getKey(), ByteString.EMPTY);
         return Source.single(first)
-                .concatLazy(events(key, from, caller)
+                .concatLazy(events(key, from, observer.caller())
                         .takeWhile(event -> event.second().getType() == Event.EventType.PUT)
                         .map(event -> response(event.first(), event.second().getKv())));
     }
@@ -149,7 +168,10 @@ public final class ElectionService {
         return Source.single(WatchRequest.newBuilder().setCreateRequest(create).build())
                 .via(new WatchBridge(
                         lines.watches().watchHub(), check -> lines.access().refusal(caller, check)))
-                .takeWhile(response -> !response.getCanceled())
+                .takeWhile(response -> {
+                    if (Lines.isRejected(response)) throw Lines.failure(response.getCancelReason());
+                    return !response.getCanceled();
+                })
                 .mapConcat(ElectionService::events);
     }
 

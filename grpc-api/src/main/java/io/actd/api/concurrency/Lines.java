@@ -7,6 +7,7 @@ import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.api.service.Proposer;
 import io.actd.door.Proposals;
 import io.actd.door.ReadTask;
@@ -28,6 +29,7 @@ import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.api.WatchResponse;
 import io.actd.state.Command;
 import io.actd.state.Identity;
 import io.actd.state.RequestChecks;
@@ -52,13 +54,21 @@ public final class Lines {
     private final Watches watches;
     private final Proposer proposer;
     private final Access access;
+    private final OpenCallBudget budget;
 
-    public Lines(Reads member, Proposals proposals, Watches watches, Proposer proposer, Access access) {
+    public Lines(
+            Reads member,
+            Proposals proposals,
+            Watches watches,
+            Proposer proposer,
+            Access access,
+            OpenCallBudget budget) {
         this.member = member;
         this.proposals = proposals;
         this.watches = watches;
         this.proposer = proposer;
         this.access = access;
+        this.budget = budget;
     }
 
     Reads member() {
@@ -71,6 +81,15 @@ public final class Lines {
 
     Access access() {
         return access;
+    }
+
+    OpenCallBudget budget() {
+        return budget;
+    }
+
+    /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and goes on. */
+    static boolean isRejected(WatchResponse response) {
+        return response.getCanceled() && response.getCompactRevision() == 0;
     }
 
     /** All keys below a name, also those of other origin (spec LK-10). */

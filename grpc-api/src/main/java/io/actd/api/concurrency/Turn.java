@@ -3,24 +3,30 @@ package io.actd.api.concurrency;
 import com.google.protobuf.ByteString;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
+import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
 import io.actd.mvcc.ReadRevision;
+import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.TxnResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One caller in the line of a name, until its key is the oldest.
  *
  * <p>It waits for one key only, the youngest of those older than its own (spec LK-5): so a release wakes one caller, however many
- * wait. The key of a waiting caller that leaves or fails is deleted (spec LK-8). A key that was the oldest at once stays: the
- * client may have repeated its call, and hold the lock through that key.
+ * wait. It also watches its own key, and fails as soon as that is deleted (spec LK-6). The key of a waiting caller that leaves or
+ * fails is deleted (spec LK-8). A key that was the oldest at once stays: the client may have repeated its call, and hold the lock
+ * through that key.
+ *
+ * <p>A caller that has to wait counts against the {@link OpenCallBudget}.
  */
 final class Turn {
     /**
@@ -45,17 +51,26 @@ final class Turn {
 
     private static final int SHORT_LINE = 64;
 
+    /** Heap that a waiter and its watches take apart from keys and values. */
+    private static final long WAITER_BYTES = 6 << 10;
+
+    private static final String SESSION_EXPIRED = "mutex: session is expired";
+
     private final Lines lines;
     private final ByteString name;
+    private final long valueBytes;
+    private final OpenCallBudget.Reservation memory;
     private volatile String user = "";
     // Guarded by this.
     private @Nullable Place waiting;
     private @Nullable Deletion older;
     private volatile boolean over;
 
-    private Turn(Lines lines, ByteString name) {
+    private Turn(Lines lines, ByteString name, long valueBytes, OpenCallBudget.Reservation memory) {
         this.lines = lines;
         this.name = name;
+        this.valueBytes = valueBytes;
+        this.memory = memory;
     }
 
     /**
@@ -66,10 +81,11 @@ final class Turn {
      *     is empty
      */
     static CompletionStage<Won> await(Lines lines, ByteString name, long lease, @Nullable ByteString value, Call call) {
-        var turn = new Turn(lines, name);
+        var memory = lines.budget().open(call.caller().address());
+        var turn = new Turn(lines, name, value == null ? 0 : value.size(), memory);
         call.mayWait(turn::leave);
         if (turn.over) return CompletableFuture.failedStage(Lines.failure("context canceled"));
-        return turn.come(lease, value, call.caller());
+        return turn.come(lease, value, call.caller()).whenComplete((won, failure) -> memory.close());
     }
 
     private CompletionStage<Won> come(long lease, @Nullable ByteString value, Caller caller) {
@@ -133,9 +149,10 @@ final class Turn {
     }
 
     private CompletionStage<Won> waitForOlder(Place mine, boolean waited) {
-        var before = olderIn(Lines.all(name), mine);
+        var before = lines.member().state().store().createdLast(Lines.all(name), mine.createRevision());
+        if (!exists(mine.key(), mine.createRevision())) throw Lines.failure(SESSION_EXPIRED);
         if (before != null) {
-            return deletion(mine, before, () -> olderIn(KeyRange.of(before, ByteString.EMPTY), mine) != null)
+            return deletion(mine, before)
                     .over()
                     .thenComposeAsync(
                             deleted -> waitForOlder(mine, true), lines.member().blockingExecutor());
@@ -144,29 +161,46 @@ final class Turn {
                 ? lines.get(mine.key(), user).thenApply(now -> {
                     // A key created at another revision is a new place, at the end of the line.
                     boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != mine.createRevision();
-                    if (lost) throw Lines.failure("mutex: session is expired");
+                    if (lost) throw Lines.failure(SESSION_EXPIRED);
                     return new Won(mine, now.getHeader());
                 })
                 : CompletableFuture.completedStage(new Won(mine, mine.header()));
     }
 
-    /** The last key of the range that was there before mine; null if there is none. */
-    private @Nullable ByteString olderIn(KeyRange range, Place mine) {
-        return lines.member().state().store().createdLast(range, mine.createRevision());
+    /** Whether the key exists and was created at that revision or earlier. */
+    private boolean exists(ByteString key, long createdBy) {
+        return lines.member().state().store().createdLast(KeyRange.of(key, ByteString.EMPTY), createdBy + 1) != null;
     }
 
-    private synchronized Deletion deletion(Place mine, ByteString key, BooleanSupplier isThere) {
+    private synchronized Deletion deletion(Place mine, ByteString before) {
+        long revision = mine.createRevision();
         if (over) {
-            lines.giveUp(mine.key(), mine.createRevision(), user);
+            lines.giveUp(mine.key(), revision, user);
             throw Lines.failure("context canceled");
         }
+        var previous = mine.value();
+        // The name is held in the request and in the key, and each watch may copy its key.
+        long bytes = WAITER_BYTES
+                + 3L * name.size()
+                + 2L * before.size()
+                + valueBytes
+                + (previous == null ? 0 : previous.size());
+        if (!memory.growTo(bytes)) {
+            // A key that existed before may belong to another call that still waits.
+            if (previous == null) waiting = mine;
+            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        }
         waiting = mine;
-        older = new Deletion(lines.watches().watchHub(), key, isThere);
+        older = new Deletion(
+                lines.watches().watchHub(),
+                List.of(before, mine.key()),
+                () -> exists(before, revision - 1) && exists(mine.key(), revision));
         return older;
     }
 
     private synchronized void leave() {
         over = true;
+        memory.close();
         if (older != null) older.close();
         if (waiting != null) lines.giveUp(waiting.key(), waiting.createRevision(), user);
     }

@@ -14,6 +14,8 @@ public enum Limit {
     METADATA("a call was refused: its metadata are wrong or too long"),
     /** A request that does not come to its end, or for which there is no room. */
     BODY("a call was refused: its request did not arrive"),
+    /** Memory of lock and election waiters, Observe streams and LeaseKeepAlive streams. */
+    OPEN_CALLS("rejected a call: lock waiters, election observers and keep-alive streams use too much memory"),
     /** Bytes that wait in all connections together. */
     MEMORY("a call was ended: too many bytes wait in the connections");
 

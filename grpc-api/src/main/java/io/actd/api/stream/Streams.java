@@ -8,6 +8,7 @@ import io.actd.api.call.Caller;
 import io.actd.api.call.LongAnswer;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.OpenCallBudget;
 import io.actd.door.Leases;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
@@ -28,9 +29,11 @@ import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.state.AuthChecks;
 import io.actd.state.RequestChecks;
 import io.actd.watch.Watches;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +43,16 @@ public final class Streams {
     private final Leases leases;
     private final Watches watches;
     private final Access access;
+    private final OpenCallBudget budget;
     private final int maxRequestBytes;
 
-    public Streams(Reads member, Leases leases, Watches watches, Access access, int maxRequestBytes) {
+    public Streams(
+            Reads member, Leases leases, Watches watches, Access access, OpenCallBudget budget, int maxRequestBytes) {
         this.member = member;
         this.leases = leases;
         this.watches = watches;
         this.access = access;
+        this.budget = budget;
         this.maxRequestBytes = maxRequestBytes;
     }
 
@@ -76,8 +82,27 @@ public final class Streams {
     /** One answer per request, in order, one at a time (spec L-10); the client's half-close ends the stream (L-15). */
     private Source<LeaseKeepAliveResponse, NotUsed> keepAlive(
             Source<LeaseKeepAliveRequest, NotUsed> in, Caller caller) {
-        return in.mapAsync(
-                1, request -> onceKnown(caller, request).thenCompose(known -> renewed(known.getID(), caller)));
+        return in.statefulMap(
+                        () -> openKeepAlive(caller),
+                        (stream, request) -> {
+                            var response = onceKnown(caller, request.getID()).thenCompose(id -> renewed(id, caller));
+                            return Pair.create(new KeepAliveStream(stream.memory(), response), response);
+                        },
+                        stream -> {
+                            // A pending request keeps the stream in memory, also after the client has cancelled it.
+                            stream.lastResponse().whenComplete((response, failure) -> stream.memory()
+                                    .close());
+                            return Optional.empty();
+                        })
+                .mapAsync(1, response -> response);
+    }
+
+    private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
+
+    private KeepAliveStream openKeepAlive(Caller caller) {
+        var memory = budget.openKeepAlive(caller.address());
+        if (!memory.growTo(OpenCallBudget.STREAM_BYTES)) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        return new KeepAliveStream(memory, CompletableFuture.completedStage(null));
     }
 
     private CompletionStage<LeaseKeepAliveResponse> renewed(long leaseId, Caller caller) {
