@@ -1,24 +1,19 @@
 package io.actd.lease;
 
 import io.actd.door.Reads;
-import io.actd.door.Reply;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
-import io.actd.protocol.api.LeaseLeasesResponse;
-import io.actd.protocol.api.LeaseStatus;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.ResponseHeader;
-import io.actd.state.LeaseBook.LeaseInfo;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 
-/** Sends the lessor's answers. Those that may be long are built on the member's blocking executor. */
+/** Sends the lessor's answers. */
 final class LeaseAnswers {
     private final Reads member;
+    private final LeaseListings listings;
 
-    LeaseAnswers(Reads member) {
+    LeaseAnswers(Reads member, LeaseListings listings) {
         this.member = member;
+        this.listings = listings;
     }
 
     long storeRevision() {
@@ -52,14 +47,8 @@ final class LeaseAnswers {
                 .setID(leaseId)
                 .setTTL(Math.max(0, remainingMillis / 1000))
                 .setGrantedTTL(grantedSeconds);
-        if (!request.keys()) {
-            request.reply().done(Outcome.ok(answer.build()));
-            return;
-        }
-        member.blockingExecutor().execute(() -> {
-            var keys = member.state().leases().keysOf(leaseId);
-            request.reply().done(Outcome.ok(answer.addAllKeys(keys).build()));
-        });
+        if (request.keys()) listings.addKeys(answer.build(), request.reply());
+        else request.reply().done(Outcome.ok(answer.build()));
     }
 
     /** Spec L-16. */
@@ -69,20 +58,6 @@ final class LeaseAnswers {
                 .setID(request.leaseId())
                 .setTTL(-1);
         request.reply().done(Outcome.ok(answer.build()));
-    }
-
-    /** Spec L-17: all leases applied here, ascending by remaining time as far as the clock knows it. */
-    void leases(Collection<Lease> clock, Reply reply) {
-        var expiries = HashMap.<Long, Long>newHashMap(clock.size());
-        for (var lease : clock) expiries.put(lease.id, lease.expiresAt);
-        member.blockingExecutor().execute(() -> {
-            var answer = LeaseLeasesResponse.newBuilder().setHeader(header());
-            member.state().leases().all().stream()
-                    .map(LeaseInfo::leaseId)
-                    .sorted(Comparator.comparingLong(id -> expiries.getOrDefault(id, Long.MAX_VALUE)))
-                    .forEach(id -> answer.addLeases(LeaseStatus.newBuilder().setID(id)));
-            reply.done(Outcome.ok(answer.build()));
-        });
     }
 
     private ResponseHeader header() {

@@ -87,6 +87,11 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private record RevokeEnded(Lease lease, Outcome outcome) implements Command {}
 
+    /** The list of leases was sent to the callers that waited for it. */
+    private enum Listed implements Command {
+        INSTANCE
+    }
+
     private static final int CHECKPOINTS_PER_ROUND = 500;
     private static final int MAX_REVOKING = 100;
     private static final int MAX_WAITING = 10_000;
@@ -95,6 +100,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final LessorSettings settings;
     private final MemberMetrics metrics;
     private final Clock time;
+    private final LeaseListings listings;
     private final LeaseAnswers answers;
     private final Consensus consensus;
     private final long originNanos;
@@ -117,6 +123,11 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     /** Requests that wait for leadership to be confirmed, in order. */
     private final Deque<Question> parked = new ArrayDeque<>();
+
+    /** LeaseLeases callers that wait for the next list. One list is built at a time, and its callers share it. */
+    private final List<Reply> listCallers = new ArrayList<>();
+
+    private boolean listing;
 
     /** Revocations under way to the log. */
     private int revoking;
@@ -143,7 +154,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.settings = settings;
         this.time = time;
         this.metrics = metrics;
-        this.answers = new LeaseAnswers(member);
+        this.listings = new LeaseListings(member);
+        this.answers = new LeaseAnswers(member, listings);
         this.consensus = new Consensus(log, member, context.getSelf());
         this.originNanos = time.nanoTime();
         // Fixed delay: after a pause of the process one round is enough.
@@ -165,6 +177,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                     whenLeading(keepAlive, () -> renew(new Renewal(keepAlive, answers.storeRevision(), false)));
                 case TimeToLive request -> whenLeading(request, () -> tell(request, false));
                 case Leases request -> onLeases(request.reply());
+                case Listed listed -> onListed();
                 case Tick tick -> onTick();
                 case Confirmed confirmation -> onConfirmed(confirmation);
                 case RenewalSure sure -> onRenewalSure(sure);
@@ -196,6 +209,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
             parked.forEach(request -> refuse(request, Refusal.STOPPED));
+            listCallers.forEach(reply -> reply.done(Outcome.refused(Refusal.STOPPED)));
             takeWaiters().forEach(renewal -> renewal.reply().done(Outcome.refused(Refusal.STOPPED)));
             return this;
         }
@@ -486,7 +500,28 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     private void onLeases(Reply reply) {
-        answers.leases(clock == null ? List.of() : clock.all(), reply);
+        if (listCallers.size() < MAX_WAITING) listCallers.add(reply);
+        else reply.done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+        if (!listing) listLeases();
+    }
+
+    private void onListed() {
+        listing = false;
+        if (!listCallers.isEmpty()) listLeases();
+    }
+
+    private void listLeases() {
+        var callers = List.copyOf(listCallers);
+        var self = getContext().getSelf();
+        listCallers.clear();
+        listing = true;
+        listings.listLeases(clock == null ? null : clock.all(), outcome -> {
+            try {
+                callers.forEach(caller -> caller.done(outcome));
+            } finally {
+                self.tell(Listed.INSTANCE);
+            }
+        });
     }
 
     // ---- helpers

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.actd.door.Reply;
 import io.actd.environment.Clock;
+import io.actd.lease.LeaseListings;
 import io.actd.lease.Lessor;
 import io.actd.peer.PeerMessage.LeaderAnswer;
 import io.actd.peer.PeerMessage.LeaderQuestion;
@@ -53,6 +54,17 @@ final class Forwarder extends AbstractMatchingBehavior<Forwarder.Command> {
      * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
      */
     record Ask(Message request, Reply reply) implements Command {
+        /** Without the keys of a lease, which may be many: this member has them too. */
+        private Message forwarded() {
+            return request instanceof LeaseTimeToLiveRequest asked
+                    ? asked.toBuilder().clearKeys().build()
+                    : request;
+        }
+
+        private boolean wantsKeys() {
+            return request instanceof LeaseTimeToLiveRequest asked && asked.getKeys();
+        }
+
         private LeaderQuestionKind kind() {
             return switch (request) {
                 case LeaseKeepAliveRequest keepAlive -> LeaderQuestionKind.KEEP_ALIVE;
@@ -103,6 +115,7 @@ final class Forwarder extends AbstractMatchingBehavior<Forwarder.Command> {
     private final ActorRef<Command> self;
     private final MemberDoor member;
     private final ActorRef<Lessor.Command> lessor;
+    private final LeaseListings listings;
     private final PeerTransport peers;
     private final Clock clock;
     private final long patienceNanos;
@@ -122,6 +135,7 @@ final class Forwarder extends AbstractMatchingBehavior<Forwarder.Command> {
         this.self = context.getSelf();
         this.member = member;
         this.lessor = lessor;
+        this.listings = new LeaseListings(member);
         this.peers = peers;
         this.clock = clock;
         this.patienceNanos = config.electionTimeout().toNanos();
@@ -197,7 +211,7 @@ final class Forwarder extends AbstractMatchingBehavior<Forwarder.Command> {
         }
         question.sentTo = leader;
         question.sentNanos = clock.nanoTime();
-        var request = question.ask.request().toByteString();
+        var request = question.ask.forwarded().toByteString();
         peers.send(new LeaderQuestion(member.memberId(), leader, id, question.ask.kind(), request));
     }
 
@@ -231,7 +245,10 @@ final class Forwarder extends AbstractMatchingBehavior<Forwarder.Command> {
         if (question == null) return; // answered or given up before
         if (answer.refusal() == null) {
             open.remove(answer.questionId());
-            question.ask.reply().done(Outcome.ok(response(question, answer.response())));
+            var response = response(question, answer.response());
+            if (question.ask.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
+                listings.addCommittedKeys(lease, question.ask.reply());
+            else question.ask.reply().done(Outcome.ok(response));
         } else if (leadershipMoved(answer.refusal())) {
             if (answer.from() != question.sentTo) return; // late: another leader was asked meanwhile
             question.sentTo = 0; // asked again with the next tick, or once another leader is known

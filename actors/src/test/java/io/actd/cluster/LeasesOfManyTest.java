@@ -47,6 +47,18 @@ class LeasesOfManyTest {
     }
 
     @Test
+    void followerIsAskedForTheKeys_listsThemItself() { // spec L-16
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 60));
+            ok(cluster.leader().put("k".repeat(2000), "v", 7));
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderAnswer answer
+                    && answer.response().size() > 2000);
+            assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
+        }
+    }
+
+    @Test
     void answerThatIsLost_isAskedForAgain() { // spec L-13
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();

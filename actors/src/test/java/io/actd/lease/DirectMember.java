@@ -68,7 +68,8 @@ public final class DirectMember implements MemberApi, AutoCloseable {
     private boolean holdProposals;
     private boolean holdReads;
     private long index;
-    private final Memory memory;
+    private Memory memory;
+    private volatile Executor executor = Runnable::run;
 
     public DirectMember() {
         this(new MemoryBackend());
@@ -169,6 +170,14 @@ public final class DirectMember implements MemberApi, AutoCloseable {
     public synchronized Outcome run(InternalRaftRequest.Builder request) {
         return apply(Command.of(request.setHeader(RequestHeader.newBuilder().setID(nextRequestId()))
                 .build()));
+    }
+
+    void limitReplies(long bytes) {
+        memory = memory.withLimit(Memory.Holder.REPLIES, bytes);
+    }
+
+    void runBlockingTasksOn(Executor other) {
+        executor = other;
     }
 
     /** Raises the cluster version to that of this build. */
@@ -321,7 +330,7 @@ public final class DirectMember implements MemberApi, AutoCloseable {
 
     @Override
     public Executor blockingExecutor() {
-        return Runnable::run;
+        return executor;
     }
 
     @Override

@@ -7,12 +7,16 @@ import com.google.protobuf.ByteString;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -190,5 +194,43 @@ class LessorAnswersTest {
                     60,
                     LeaseEnvironment.ok(LeaseKeepAliveResponse.class, answer).getTTL());
         }
+    }
+
+    @Test
+    void keysExceedTheLimit_failsClearly_andTheTtlIsStillServed() { // spec L-16
+        environment.member.limitReplies(20_000);
+        environment.grant(1, 60);
+        for (int i = 0; i < 9; i++) environment.put(i + "k".repeat(1000), 1);
+        assertEquals(9, environment.timeToLive(1).getKeysCount());
+        environment.put("k".repeat(1000), 1);
+        LeaseEnvironment.assertRefused(
+                Refusal.LEASE_LIST_TOO_LARGE, environment.ask(reply -> new Lessor.TimeToLive(1, true, reply)));
+        var withoutKeys = environment.ask(reply -> new Lessor.TimeToLive(1, false, reply));
+        assertEquals(
+                60,
+                LeaseEnvironment.ok(LeaseTimeToLiveResponse.class, withoutKeys).getGrantedTTL());
+    }
+
+    @Test
+    void leasesExceedTheLimit_failsClearly() { // spec L-17
+        for (int id = 1; id <= 11; id++) environment.grant(id, 60);
+        environment.member.limitReplies(2_000);
+        LeaseEnvironment.assertRefused(Refusal.LEASE_LIST_TOO_LARGE, environment.ask(Lessor.Leases::new));
+    }
+
+    @Test
+    void manyListRequestsAtOnce_shareOneList() throws InterruptedException { // spec L-17
+        environment.grant(1, 60);
+        var tasks = new LinkedBlockingQueue<Runnable>();
+        environment.member.runBlockingTasksOn(tasks::add);
+        var calls = Stream.generate(() -> environment.ask(Lessor.Leases::new))
+                .limit(100)
+                .toList();
+        environment.keepAlive(1); // follows them in the mailbox
+        assertEquals(1, tasks.size());
+        for (int i = 0; i < 2 && !calls.getLast().isDone(); i++)
+            tasks.poll(10, TimeUnit.SECONDS).run();
+        for (var call : calls)
+            assertEquals(1, LeaseEnvironment.ok(LeaseLeasesResponse.class, call).getLeasesCount());
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 /**
  * The door to memory: limits the bytes of clients and peers that one member may hold, separately for each {@link Holder}.
  *
- * <p>The limits together are 70 % of the heap. The rest is for the key index, for data that no holder counts, and for the
+ * <p>The limits together are 75 % of the heap. The rest is for the key index, for data that no holder counts, and for the
  * garbage collector. Thread-safe.
  */
 public final class Memory {

@@ -16,6 +16,9 @@ public interface LeaseBook {
     @Nullable
     LeaseInfo find(long leaseId);
 
+    /** The number of leases. */
+    int count();
+
     /** All leases, ascending by id. */
     List<LeaseInfo> all();
 

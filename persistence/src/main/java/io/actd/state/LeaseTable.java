@@ -67,6 +67,11 @@ final class LeaseTable implements LeaseBook {
     }
 
     @Override
+    public int count() {
+        return leases.size();
+    }
+
+    @Override
     public List<LeaseInfo> all() {
         var all = new ArrayList<LeaseInfo>();
         for (Holder holder : leases.values()) all.add(holder.info());

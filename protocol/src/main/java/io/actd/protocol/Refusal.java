@@ -35,6 +35,8 @@ public enum Refusal {
     LEASE_NOT_FOUND(19, 5, "etcdserver: requested lease not found"),
     LEASE_EXISTS(20, 9, "etcdserver: lease already exists"),
     LEASE_TTL_TOO_LARGE(21, 11, "etcdserver: too large lease TTL"),
+    /** Only in actd: the response would not fit into the memory of the member. */
+    LEASE_LIST_TOO_LARGE(110, 8, "etcdserver: too many leases or lease keys for one response"),
     NOT_PRIMARY_LESSOR(22, 2, "not a primary lessor"),
     TIMEOUT_WAITING_APPLIED(23, 14, "etcdserver: request timed out, waiting for the applied index took too long"),
 
