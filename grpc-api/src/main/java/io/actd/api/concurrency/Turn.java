@@ -59,18 +59,19 @@ final class Turn {
     private final Lines lines;
     private final ByteString name;
     private final long valueBytes;
+    private final Call call;
     private final OpenCallBudget.Reservation memory;
     private volatile String user = "";
     // Guarded by this.
-    private @Nullable Place waiting;
     private @Nullable Deletion older;
-    private volatile boolean over;
+    private boolean over;
 
-    private Turn(Lines lines, ByteString name, long valueBytes, OpenCallBudget.Reservation memory) {
+    private Turn(Lines lines, ByteString name, long valueBytes, Call call) {
         this.lines = lines;
         this.name = name;
         this.valueBytes = valueBytes;
-        this.memory = memory;
+        this.call = call;
+        this.memory = lines.budget().open(call.caller().address());
     }
 
     /**
@@ -81,11 +82,8 @@ final class Turn {
      *     is empty
      */
     static CompletionStage<Won> await(Lines lines, ByteString name, long lease, @Nullable ByteString value, Call call) {
-        var memory = lines.budget().open(call.caller().address());
-        var turn = new Turn(lines, name, value == null ? 0 : value.size(), memory);
-        call.mayWait(turn::leave);
-        if (turn.over) return CompletableFuture.failedStage(Lines.failure("context canceled"));
-        return turn.come(lease, value, call.caller()).whenComplete((won, failure) -> memory.close());
+        var turn = new Turn(lines, name, value == null ? 0 : value.size(), call);
+        return turn.come(lease, value, call.caller()).whenComplete((won, failure) -> turn.memory.close());
     }
 
     private CompletionStage<Won> come(long lease, @Nullable ByteString value, Caller caller) {
@@ -174,23 +172,18 @@ final class Turn {
 
     private synchronized Deletion deletion(Place mine, ByteString before) {
         long revision = mine.createRevision();
-        if (over) {
-            lines.giveUp(mine.key(), revision, user);
-            throw Lines.failure("context canceled");
-        }
+        boolean firstWait = older == null;
         var previous = mine.value();
         // The name is held in the request and in the key, and each watch may copy its key.
-        long bytes = WAITER_BYTES
-                + 3L * name.size()
-                + 2L * before.size()
-                + valueBytes
-                + (previous == null ? 0 : previous.size());
-        if (!memory.growTo(bytes)) {
+        long keyBytes = 3L * name.size() + 2L * before.size();
+        if (!memory.growTo(WAITER_BYTES + keyBytes + valueBytes + (previous == null ? 0 : previous.size()))) {
             // A key that existed before may belong to another call that still waits.
-            if (previous == null) waiting = mine;
+            if (firstWait && previous == null) lines.giveUp(mine.key(), revision, user);
             throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         }
-        waiting = mine;
+        // Not earlier: until here, the request has counted as that of an ordinary call.
+        if (firstWait) call.mayWait(() -> leave(mine));
+        if (over) throw Lines.failure("context canceled");
         older = new Deletion(
                 lines.watches().watchHub(),
                 List.of(before, mine.key()),
@@ -198,10 +191,10 @@ final class Turn {
         return older;
     }
 
-    private synchronized void leave() {
+    private synchronized void leave(Place mine) {
         over = true;
         memory.close();
         if (older != null) older.close();
-        if (waiting != null) lines.giveUp(waiting.key(), waiting.createRevision(), user);
+        lines.giveUp(mine.key(), mine.createRevision(), user);
     }
 }
