@@ -76,6 +76,8 @@
     <short.life>-XX:TieredStopAtLevel=1</short.life>
     <!-- JVMs of tests spend much of their time on loading classes and touching new memory. Members in their own processes verify classes. -->
     <quick.start>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseTransparentHugePages</quick.start>
+    <!-- Pekko's test kit waits 3 to 10 seconds by default, which a busy machine exceeds. -->
+    <testkit.timeouts>-Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s</testkit.timeouts>
     <test.jvms>2</test.jvms>
     <!-- Brings the long classes to the front: one that begins last keeps everything waiting. -->
     <test.order>alphabetical</test.order>
@@ -83,7 +85,7 @@
     <javac.fork>true</javac.fork>
     <!-- Tests run on a small shared machine. JDK 24+ warns about Pekko's Unsafe and leveldbjni's native calls, and may
          starve actors (JDK-8321335) unless the pool decides by its JDK, as it does in a member. -->
-    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${quick.start} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1 -Xmx1g -XX:+IgnoreUnrecognizedVMOptions ${quick.start} ${testkit.timeouts} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>

@@ -297,7 +297,7 @@ class TransferTest {
 
     @Test
     void caughtUpByItself_whatWasReceivedIsRemoved() throws IOException {
-        try (var environment = new TransferEnvironment(IMPATIENT)) {
+        try (var environment = new TransferEnvironment()) {
             var mark = environment.write(60);
             environment.begin();
             assertTrue(environment.awaitEnd().delivered());

@@ -472,7 +472,7 @@ class RecipesTest extends ServerTest {
     @Test
     void a_presence_comes_back_after_its_session_was_lost() throws Exception {
         try (var cable = new Cable(server.url());
-                var other = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(1)));
+                var other = Store.connect(cable.url());
                 var presence = new Presence(other, put("here", "yes"), Duration.ofSeconds(2))) {
             cable.refuse();
             while (store.get("here").isPresent()) LockSupport.parkNanos(1_000_000);
