@@ -164,6 +164,10 @@ public final class Member {
                 .onMessage(Opened.class, message -> start(message.files()))
                 .onMessage(OpenFailed.class, message -> giveUp(message.reason()))
                 .onMessage(Stop.class, this::stopBeforeOpen)
+                .onSignal(PostStop.class, signal -> {
+                    opened.thenAccept(MemberFiles::close); // their locks would outlive the member in a JVM that goes on
+                    return Behaviors.same();
+                })
                 .build();
     }
 

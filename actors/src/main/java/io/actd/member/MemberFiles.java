@@ -27,7 +27,10 @@ import java.io.UncheckedIOException;
  * @param storeName the directory of the store in use
  */
 record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
-    /** Opens the files, or creates them for a new member; blocking I/O. */
+    /**
+     * Opens the files, or creates them for a new member; blocking I/O. If it fails, it closes what it has opened: this process may
+     * try again, and log and store are locked while they are open.
+     */
     static MemberFiles open(
             MemberConfig config, Environment environment, Engine engine, WalOptions options, Headers headers) {
         var disk = environment.disk();
@@ -42,26 +45,35 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
         var wal = restart
                 ? Wal.open(environment, config.walDir(), options)
                 : Bootstrap.createLog(config, environment, options);
-        if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
-        var stores = new StoreDirectories(engine, environment, snapDir);
-        var store = stores.openFor(wal.recovered());
-        var state = load(
-                config, environment, store.engine(), headers, wal.recovered().lastIndex());
-        long mark = wal.recovered().mark().index();
-        Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
-        if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
-            // New history first: if the process ends here, the other members are ignored and the next start continues.
-            var alone = History.forced(
-                    environment.random().nextLong(), environment.clock().epochMillis());
-            identity = identity.begin(alone, environment, config.walDir());
-            ForcedCluster.of(config.self().getID(), wal.recovered(), state).write(wal);
-            wal.close();
-            wal = Wal.open(environment, config.walDir(), options);
+        Backend backend = null;
+        try {
+            if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
+            var stores = new StoreDirectories(engine, environment, snapDir);
+            var store = stores.openFor(wal.recovered());
+            backend = store.engine();
+            var state =
+                    load(config, environment, backend, headers, wal.recovered().lastIndex());
+            long mark = wal.recovered().mark().index();
+            Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
+            if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
+                // New history first: if the process ends here, the other members are ignored and the next start
+                // continues.
+                var alone = History.forced(
+                        environment.random().nextLong(), environment.clock().epochMillis());
+                identity = identity.begin(alone, environment, config.walDir());
+                ForcedCluster.of(config.self().getID(), wal.recovered(), state).write(wal);
+                wal.close();
+                wal = Wal.open(environment, config.walDir(), options);
+            }
+            return new MemberFiles(identity, wal, state, stores, store.name());
+        } catch (RuntimeException | LinkageError failure) {
+            try (var openLog = wal;
+                    var openStore = backend) {
+                throw failure;
+            }
         }
-        return new MemberFiles(identity, wal, state, stores, store.name());
     }
 
-    /** Closes a store that it refuses: this process may begin a new one at the same path, which the engine has locked. */
     private static StateMachine load(
             MemberConfig config, Environment environment, Backend store, Headers headers, long lastIndex) {
         var options = new StateMachine.Options(
@@ -71,18 +83,11 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
                 config.minLeaseTtlSeconds(),
                 config.reconfiguration().maxLearners(),
                 ServerVersion.parse(config.serverVersion()));
-        try {
-            var state = StateMachine.open(
-                    new BufferedBackend(store, environment.failpoints()), environment, options, headers);
-            if (lastIndex >= state.appliedIndex()) return state;
-            throw new MemoryLost(
-                    "the log in " + config.walDir() + " ends at entry " + lastIndex + ", but the store holds entry "
-                            + state.appliedIndex() + ": synced records of the log are missing");
-        } catch (MemoryLost | UncheckedIOException refused) {
-            try (store) {
-                throw refused;
-            }
-        }
+        var state =
+                StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+        if (lastIndex >= state.appliedIndex()) return state;
+        throw new MemoryLost("the log in " + config.walDir() + " ends at entry " + lastIndex
+                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
     }
 
     /** Flushes the applied state, then closes store and log; blocking I/O. */

@@ -10,17 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A member within another program. Several may run in one process.
  *
  * <pre>{@code
  * try (var member = Actd.start(Map.of("data-dir", "/var/lib/app/actd"))) {
- *     connect(member.clientUrls());
+ *     System.out.println(member.clientUrls());
  * }
  * }</pre>
  *
- * <p>It logs through SLF4J, takes no signals, never ends the process, and reads nothing of the program's own configuration.
+ * <p>It logs through SLF4J, takes no signals, never ends the process, and ignores the program's {@code application.conf}. It
+ * keeps the JVM running until it has ended. A start that fails, for whatever reason, releases its threads, ports and files.
  */
 public final class Actd implements AutoCloseable {
     /**
@@ -42,11 +44,13 @@ public final class Actd implements AutoCloseable {
     }
 
     private final Node node;
-    private final CompletableFuture<End> end;
+    private final AtomicReference<End> cause;
+    private final CompletableFuture<End> end = new CompletableFuture<>();
 
-    private Actd(Node node, CompletableFuture<End> end) {
+    private Actd(Node node, AtomicReference<End> cause) {
         this.node = node;
-        this.end = end;
+        this.cause = cause;
+        node.terminated().thenRun(() -> end.complete(cause.get()));
     }
 
     /**
@@ -58,10 +62,10 @@ public final class Actd implements AutoCloseable {
      * @throws StartException if the member can not be started; nothing is left running
      */
     public static Actd start(Map<String, String> flags) throws StartException {
-        var end = new CompletableFuture<End>();
-        Program program = (exit, reason) ->
-                end.complete(new End(exit == Exit.REMOVED ? End.Kind.REMOVED : End.Kind.FAILED, reason));
-        return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), program), end);
+        var cause = new AtomicReference<>(new End(End.Kind.STOPPED, "closed"));
+        Program program =
+                (exit, reason) -> cause.set(new End(exit == Exit.REMOVED ? End.Kind.REMOVED : End.Kind.FAILED, reason));
+        return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), program), cause);
     }
 
     /** The URLs at which clients reach it, e.g. {@code http://127.0.0.1:2379}. */
@@ -74,7 +78,7 @@ public final class Actd implements AutoCloseable {
         return node.isLeader();
     }
 
-    /** Completed when the member has ended, whether it was asked to or not. */
+    /** Completed when the member has ended, whether it was asked to or not, and its ports and files are free again. */
     public CompletionStage<End> ended() {
         return end.minimalCompletionStage();
     }
@@ -83,6 +87,6 @@ public final class Actd implements AutoCloseable {
     @Override
     public void close() {
         node.stop();
-        end.complete(new End(End.Kind.STOPPED, "closed"));
+        end.complete(cause.get());
     }
 }

@@ -121,6 +121,16 @@ class ActdTest {
     }
 
     @Test
+    void runningMember_keepsTheJvmRunningWithOneThread_thatDoesNotDependOnPekko() throws Exception {
+        var before = threads();
+        var peer = "http://127.0.0.1:" + Ports.free();
+        try (var member = Actd.start(flags("m1", peer, "m1=" + peer))) {
+            var keepers = threads().stream().filter(thread -> !before.contains(thread) && !thread.isDaemon());
+            assertEquals(List.of("actd-lifetime"), keepers.map(Thread::getName).toList());
+        }
+    }
+
+    @Test
     void memberOnRocksDb_keepsItsKeys_andRefusesTheOtherEngine() throws Exception {
         var peer = "http://127.0.0.1:" + Ports.free();
         var flags = new HashMap<>(flags("m1", peer, "m1=" + peer));

@@ -18,6 +18,8 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +31,27 @@ final class DataDir {
 
     private static final List<String> KNOWN = List.of("member", "member" + REPLACED, "fixtures", "lost+found");
 
+    /** The real paths of the data directories that members of this process use. */
+    private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
+
     private DataDir() {}
+
+    /**
+     * Reserves an existing directory for one member of this process, until its lifetime is closed. File locks cannot do that: a
+     * second member that only opens and closes a file would release the process's lock on it (POSIX {@code fcntl}).
+     */
+    static void claim(Path dataDir, Lifetime lifetime) throws StartException {
+        try {
+            var real = dataDir.toRealPath();
+            if (!CLAIMED.add(real)) {
+                throw new StartException(
+                        "data directory \"" + dataDir + "\" is locked by another member in this process");
+            }
+            lifetime.onClose(() -> CLAIMED.remove(real));
+        } catch (IOException e) {
+            throw new StartException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
+        }
+    }
 
     /** Creates it with mode 0700 if missing; warns of wider permissions and unknown names. */
     static void prepare(Path dataDir) throws StartException {

@@ -6,7 +6,6 @@ import io.actd.api.http.HttpPages;
 import io.actd.member.MemberApi;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
-import io.actd.node.log.AuditFile;
 import io.actd.node.metrics.NodeMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,9 +150,6 @@ final class Listeners {
     CompletionStage<Done> close() {
         closing = true;
         var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(stopped).handle((nothing, failure) -> {
-            security.audit().ifPresent(AuditFile::close);
-            return Done.getInstance();
-        });
+        return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());
     }
 }

@@ -23,6 +23,7 @@ import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
+import io.actd.node.dispatch.ActorSystems;
 import io.actd.node.dispatch.Workers;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.metrics.NodeMetrics;
@@ -65,6 +66,7 @@ public final class Node {
 
     private final NodeConfig config;
     private final Program program;
+    private final Lifetime lifetime;
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
@@ -78,18 +80,33 @@ public final class Node {
 
     private volatile boolean stopping;
 
-    private Node(NodeConfig config, Security security, Failpoints failpoints, Program program) {
+    private Node(NodeConfig config, Security security, Failpoints failpoints, Program program, Lifetime lifetime) {
         var clock = program.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
         this.config = config;
         this.program = program;
+        this.lifetime = lifetime;
         this.environment = new Environment(clock, new SystemDisk(), random, failpoints, Memory.ofProcess());
+        lifetime.onClose(Memory::leaveProcess);
         this.metrics = new NodeMetrics(config);
+        lifetime.onClose(metrics::close);
         this.network = new TcpNetwork(metrics.peers(), environment);
         security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
-        this.system = ActorSystem.create(Guardian.create(this::member), Parts.SYSTEM_NAME, setup(config, security));
+        this.system = ActorSystems.create(Guardian.create(this::member), Parts.SYSTEM_NAME, setup(config, security));
         this.listeners = new Listeners(system, config, metrics, security);
+    }
+
+    private void startSystemActors() throws StartException {
+        lifetime.onClose(this::onTerminated);
+        system.getWhenTerminated().thenRun(lifetime::close);
+        // After a fatal error in one of Pekko's own actors the system may never terminate, but its shutdown times out.
+        var shutdown = CoordinatedShutdown.get(system);
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "lifetime", () -> {
+            shutdown.runAll(CoordinatedShutdown.unknownReason()).whenComplete((done, timeout) -> lifetime.close());
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+        if (shutdown.getShutdownReason().isPresent()) throw new StartException("the member stopped while starting");
         var quarantined = "quarantined by another member: only a new process is listened to";
         system.systemActorOf(
                 QuarantineWatch.create(() -> end(Exit.QUARANTINED, quarantined)), QuarantineWatch.NAME, Props.empty());
@@ -97,7 +114,6 @@ public final class Node {
                 ClusterDirectory.create(this::beforeMember, () -> opened.getNow(null), this::readyMember),
                 ClusterDirectory.NAME,
                 Props.empty());
-        system.getWhenTerminated().thenRun(this::onTerminated);
     }
 
     private ActorSystemSetup setup(NodeConfig config, Security security) {
@@ -189,15 +205,29 @@ public final class Node {
     /** @param anew begin as if the disk were empty, in the cluster that exists */
     private static Node start(NodeConfig given, Failpoints failpoints, Program program, boolean anew)
             throws StartException {
+        var lifetime = new Lifetime();
+        try {
+            return start(given, failpoints, program, anew, lifetime);
+        } catch (Throwable failure) {
+            lifetime.close().join();
+            throw failure;
+        }
+    }
+
+    private static Node start(NodeConfig given, Failpoints failpoints, Program program, boolean anew, Lifetime lifetime)
+            throws StartException {
         checkPorts(given.places());
         DataDir.prepare(given.dataDir());
+        DataDir.claim(given.dataDir(), lifetime);
         Optional<WalMetadata> owner = anew ? Optional.empty() : DataDir.owner(new SystemDisk(), given.walDir());
         var config = owner.isPresent() ? given : discovered(given);
         var security = Security.open(config);
+        security.audit().ifPresent(audit -> lifetime.onClose(audit::close));
         // A member that has a log ignores the flags about a new cluster (spec OP-32).
         var cluster = owner.isPresent() ? null : initialCluster(config);
-        var node = new Node(config, security, failpoints, program);
+        var node = new Node(config, security, failpoints, program, lifetime);
         try {
+            node.startSystemActors();
             node.openPeerPorts();
             node.listeners.openMetrics(node::obstacle);
             var identity = cluster == null
@@ -206,7 +236,7 @@ public final class Node {
                     : node.arrive(cluster, anew);
             StartLog.write(config, identity, owner.isPresent());
             node.run(identity);
-        } catch (StartException | RuntimeException | Error e) {
+        } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             node.abandon();
             throw e;
         }
@@ -332,6 +362,7 @@ public final class Node {
                 .runAll(CoordinatedShutdown.unknownReason())
                 .toCompletableFuture()
                 .join();
+        lifetime.close().join();
         log.atInfo()
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
@@ -355,8 +386,6 @@ public final class Node {
     }
 
     private void onTerminated() {
-        Memory.leaveProcess();
-        metrics.close();
         if (ready.completeExceptionally(new StartException("the member stopped while starting"))) return;
         if (!ready.isCompletedExceptionally()) end(Exit.FAILED, "the actor system has ended");
     }
@@ -367,6 +396,11 @@ public final class Node {
         stopping = true;
         program.ended(exit, reason);
         system.terminate();
+    }
+
+    /** Completed when the member has stopped for whatever reason, and its ports and files are free. Callbacks may block. */
+    public CompletionStage<Void> terminated() {
+        return lifetime.closed();
     }
 
     /** The URLs at which clients reach this member, as {@code http://HOST:PORT} or {@code https://HOST:PORT}. */
