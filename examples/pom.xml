@@ -18,12 +18,24 @@
       <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version><scope>test</scope></dependency> <!-- ConsumerIT needs its jar -->
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- ConsumerIT runs this Maven again. -->
+          <systemPropertyVariables combine.children="append">
+            <actd.version>${project.version}</actd.version>
+            <consumer.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${quick.start} ${short.life}</consumer.jvm.options>
+            <consumer.maven.home>${maven.home}</consumer.maven.home>
+            <consumer.maven.repository>${settings.localRepository}</consumer.maven.repository>
+            <consumer.maven.settings>${session.request.userSettingsFile.path}</consumer.maven.settings>
+            <consumer.maven.network>offline=${settings.offline}</consumer.maven.network>
+          </systemPropertyVariables>
+        </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>

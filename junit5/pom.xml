@@ -17,6 +17,7 @@
     </dependency>
     <!-- This jar contains the jars of the server, which must not be on the class path of users. -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
   </dependencies>

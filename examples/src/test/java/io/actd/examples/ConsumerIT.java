@@ -1,0 +1,154 @@
+package io.actd.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.Store;
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import io.actd.testkit.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Builds and runs the examples of the README and the Java and Pekko guides in new Maven projects, with the dependencies that these
+ * pages name. The code around the examples is in {@code src/test/resources/consumer}.
+ */
+@ActdTest
+class ConsumerIT {
+    private static final List<String> JAVA_PAGES = List.of("README.md", "docs/java.md");
+    private static final List<String> PEKKO_PAGES = List.of("docs/pekko.md");
+    private static final String MAIN = "/src/main/java/Main.java";
+
+    private static MavenProjects projects;
+    private static String mavenOutput;
+
+    @BeforeAll
+    static void build(@TempDir Path dir) throws Exception {
+        projects = new MavenProjects(dir);
+        var examples = blocks(JAVA_PAGES, "java");
+        var xml = blocks(JAVA_PAGES, "xml");
+
+        var node = take(xml, "actd-node");
+        projects.create("embedded", node);
+        var embedded = take(examples, "Actd.start").replace("Map.of(", "flags(");
+        projects.write("embedded" + MAIN, template("Embedded", embedded));
+
+        projects.create("application", node + dependency("org.slf4j", "slf4j-simple", "2.0.17"));
+        projects.write("application" + MAIN, template("Embedded", embedded));
+        projects.write("application/src/main/resources/application.conf", "pekko.actor.provider = ${not.resolvable}");
+
+        projects.create("junit5", take(xml, "actd-junit5"));
+        projects.write("junit5/src/test/java/OrdersTest.java", template("Junit5", take(examples, "@ActdTest")));
+
+        projects.create("client", take(xml, "actd-client"));
+        var needsCertificates = "if (false) {" + take(examples, "Tls.trusting") + "}";
+        var calls = examples.stream().map(example -> "{" + example + "}\n").collect(Collectors.joining());
+        projects.write(
+                "client" + MAIN,
+                template("Client", calls.replace("\"http://127.0.0.1:2379\"", "ENDPOINTS") + needsCertificates));
+        assertEquals(List.of(), xml, "dependencies that no project uses");
+
+        projects.create(
+                "pekko",
+                String.join("", blocks(PEKKO_PAGES, "xml"))
+                        + dependency("org.apache.pekko", "pekko-cluster-typed_2.13", "1.7.0")
+                        + dependency("org.apache.pekko", "pekko-persistence-typed_2.13", "1.7.0"));
+        projects.write("pekko" + MAIN, template("Pekko", String.join("", blocks(PEKKO_PAGES, "java"))));
+        projects.write("pekko/src/main/resources/application.conf", String.join("", blocks(PEKKO_PAGES, "hocon")));
+
+        mavenOutput = projects.build();
+    }
+
+    @AfterAll
+    static void deleteLinks() throws IOException {
+        projects.deleteLinks();
+    }
+
+    @Test
+    void actdNode_resolvesTheJarsOfTheServer_withoutLogback() throws IOException {
+        var resolved = projects.jars("embedded");
+        var server = MavenProjects.list(MavenProjects.ROOT.resolve("node/target/actd/lib")).stream()
+                .map(jar -> jar.getFileName().toString())
+                .toList();
+        assertEquals(
+                List.of(),
+                resolved.stream().filter(jar -> !server.contains(jar)).toList());
+        assertFalse(resolved.stream().anyMatch(jar -> jar.startsWith("logback")));
+        assertTrue(server.stream().anyMatch(jar -> jar.startsWith("logback-classic")));
+    }
+
+    @Test
+    void embeddedExample_withoutSlf4jProvider_servesAndExits() throws Exception {
+        var output = projects.runMain("embedded", "-Dport=" + Ports.free());
+        assertTrue(output.contains("serving at [http://127.0.0.1:"), output);
+    }
+
+    @Test
+    void embeddedExample_inApplicationWithOwnLogAndPekkoSettings_usesTheLogAndIgnoresTheSettings() throws Exception {
+        // The verifier loads classes that the code only mentions, such as those of Logback.
+        var output = projects.runMain(
+                "application", "-XX:+BytecodeVerificationRemote", "-Dport=" + Ports.free(), "-Doptional.features=true");
+        assertTrue(output.contains("serving at [https://127.0.0.1:"), output);
+        assertTrue(output.contains("ready to serve client requests"), output);
+    }
+
+    @Test
+    void clientExamples_writeWhatTheySay(ActdCluster cluster, Store store) throws Exception {
+        projects.runMain("client", "-Dendpoints=" + cluster.endpoints());
+        assertEquals("hello", store.get("greeting").orElseThrow().asString());
+        assertEquals("50", store.get("config/limit").orElseThrow().asString());
+        assertEquals("sold", store.get("log/918").orElseThrow().asString());
+    }
+
+    @Test
+    void junit5Example_passes() {
+        assertTrue(mavenOutput.contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"), mavenOutput);
+    }
+
+    @Test
+    void pekkoExamples_joinAClusterAndKeepState(ActdCluster cluster) throws Exception {
+        var output = projects.runMain("pekko", "-Dendpoints=" + cluster.endpoints());
+        assertTrue(output.contains("order/1 is open"), output);
+    }
+
+    /** The contents of the fenced code blocks in that language. */
+    private static List<String> blocks(List<String> pages, String language) throws IOException {
+        var fenced = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```");
+        var blocks = new ArrayList<String>();
+        for (var page : pages) {
+            fenced.matcher(Files.readString(MavenProjects.ROOT.resolve(page)))
+                    .results()
+                    .forEach(block -> blocks.add(block.group(1)));
+        }
+        return blocks;
+    }
+
+    /** Removes and returns the only block that contains the text. */
+    private static String take(List<String> blocks, String text) {
+        var found = blocks.stream().filter(block -> block.contains(text)).toList();
+        assertEquals(1, found.size(), "blocks with " + text);
+        blocks.remove(found.getFirst());
+        return found.getFirst();
+    }
+
+    private static String template(String name, String example) throws IOException {
+        return Files.readString(Path.of("src/test/resources/consumer", name + ".template"))
+                .replace("// EXAMPLE", example);
+    }
+
+    private static String dependency(String group, String artifact, String version) {
+        return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>"
+                .formatted(group, artifact, version);
+    }
+}
