@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * }</pre>
  *
  * <p>It logs through SLF4J, takes no signals, never ends the process, and ignores the program's {@code application.conf}. It
- * keeps the JVM running until it has ended. A start that fails, for whatever reason, releases its threads, ports and files.
+ * keeps the JVM running until it has ended. A start that fails releases its threads, ports and files.
  */
 public final class Actd implements AutoCloseable {
     /**
