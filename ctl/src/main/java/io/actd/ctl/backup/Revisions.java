@@ -29,6 +29,9 @@ public final class Revisions {
     private long partial;
 
     private int nextSub;
+    /** How many changes of revision {@code whole + 1} were passed on, also those of an earlier watch. */
+    private int passedOn;
+
     private @Nullable Event last;
 
     /** @param whole the last revision that is already complete */
@@ -37,7 +40,7 @@ public final class Revisions {
         this.partial = whole;
     }
 
-    /** Gives each new change of the answer to {@code changes}. */
+    /** Gives each new change of the answer to {@code changes}, once, even if a watch was interrupted within its revision. */
     public void add(WatchResponse answer, Changes changes) throws IOException {
         if (answer.getCanceled()) return; // of the other watch, which only asks for the compacted revision
         if (answer.getCreated()) partial = whole; // a new watch sends an incomplete revision again
@@ -46,14 +49,21 @@ public final class Revisions {
             if (revision >= whole) last = event;
             if (revision <= whole) continue;
             if (revision != partial) {
-                whole = partial;
+                complete();
                 if (revision != whole + 1) throw new Missing(whole + 1, revision - 1);
                 partial = revision;
                 nextSub = 0;
             }
-            changes.change(event, nextSub++);
+            if (nextSub == passedOn) changes.change(event, passedOn++);
+            nextSub++;
         }
-        if (!answer.getFragment()) whole = partial;
+        if (!answer.getFragment()) complete();
+    }
+
+    private void complete() {
+        if (partial == whole) return;
+        whole = partial;
+        passedOn = 0;
     }
 
     /** The last complete revision: all changes up to it have come. */

@@ -159,7 +159,8 @@ final class MirrorVerb extends Verb {
             var create = WatchCreateRequest.newBuilder()
                     .setKey(range.key())
                     .setRangeEnd(range.end())
-                    .setStartRevision(from);
+                    .setStartRevision(from)
+                    .setFragment(true);
             stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
             for (var answer = stream.next(WatchResponse.parser(), Long.MAX_VALUE);
                     answer != null;
@@ -175,7 +176,7 @@ final class MirrorVerb extends Verb {
         }
     }
 
-    /** Writes the changes of one revision in one transaction. */
+    /** Writes the changes of one revision in one transaction, as far as they fit. */
     private void apply(Remote to, WatchResponse answer) {
         long last = 0;
         for (var event : answer.getEventsList()) {

@@ -121,33 +121,28 @@ final class WatchVerb extends Verb {
         var create = WatchCreateRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
-                .setStartRevision(wanted.revision)
+                .setFragment(true)
                 .setPrevKv(wanted.prevKv)
                 .setProgressNotify(wanted.progressNotify);
+        var position = new WatchPosition(wanted.revision);
         boolean begun = false;
         while (true) {
             try (var remote = new Remote(flags().settings());
                     var stream = remote.stream("Watch/Watch")) {
+                create.setStartRevision(position.resume());
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
                 for (var next = next(stream); next != null; next = next(stream)) {
                     if (next.getCanceled()) return canceled(next);
                     begun = true;
-                    create.setStartRevision(after(next, create.getStartRevision()));
-                    show(next);
+                    var unseen = position.advance(next);
+                    if (unseen != null) show(unseen);
                 }
             } catch (RpcException e) {
                 if (e.code() != RpcException.UNAVAILABLE || !begun) throw e;
                 waitAWhile();
             }
         }
-    }
-
-    /** The revision at which the watch resumes if the server is lost. */
-    private static long after(WatchResponse answer, long before) {
-        int events = answer.getEventsCount();
-        if (events > 0) return answer.getEvents(events - 1).getKv().getModRevision() + 1;
-        return answer.getCreated() && before > 0 ? before : answer.getHeader().getRevision() + 1;
     }
 
     private @Nullable WatchResponse next(RpcStream stream) {

@@ -5,16 +5,19 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One call: it sends messages, receives messages, and ends with a status. Two threads may send and receive. */
 public final class RpcStream implements AutoCloseable {
     private static final int HEAD_BYTES = 5;
-    /** The most received messages that wait for the caller. */
-    private static final int HELD = 64;
+    /** Received messages that wait for the caller take at most this many bytes, or are a single message. */
+    private static final int QUEUE_BYTES = 8 << 20;
+
+    private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     private static final int HTTP_OK = 200;
 
@@ -27,7 +30,10 @@ public final class RpcStream implements AutoCloseable {
     private final Http2 connection;
     private boolean alone;
     /** Messages as {@code byte[]}, and at the end an {@link RpcException} with the status, which may be OK. */
-    private final BlockingQueue<Object> answers = new ArrayBlockingQueue<>(HELD);
+    private final BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+
+    private final Semaphore room = new Semaphore(QUEUE_BYTES);
+    private volatile boolean closed;
 
     private byte[] partial = {};
     private int partialBytes;
@@ -53,7 +59,10 @@ public final class RpcStream implements AutoCloseable {
         try {
             if (ended == null) {
                 var next = answers.poll(timeoutNanos, TimeUnit.NANOSECONDS);
-                if (next instanceof byte[] message) return parser.parseFrom(message);
+                if (next instanceof byte[] message) {
+                    room.release(weight(message));
+                    return parser.parseFrom(message);
+                }
                 if (next == null) throw new RpcException(RpcException.DEADLINE_EXCEEDED, "context deadline exceeded");
                 ended = (RpcException) next;
             }
@@ -66,9 +75,16 @@ public final class RpcStream implements AutoCloseable {
         }
     }
 
-    private void offer(Object answer) {
+    private static int weight(byte[] message) {
+        return Math.min(QUEUE_BYTES - MESSAGE_OVERHEAD_BYTES, message.length) + MESSAGE_OVERHEAD_BYTES;
+    }
+
+    /** Blocks the reader of the connection, and so the server, while the caller is behind. */
+    private void offer(byte[] message) {
+        if (closed) return;
         try {
-            answers.put(answer);
+            room.acquire(weight(message));
+            answers.add(message);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -112,7 +128,7 @@ public final class RpcStream implements AutoCloseable {
     }
 
     void end(RpcException status) {
-        offer(status);
+        answers.add(status);
     }
 
     /** Marks this as the connection's only call: {@link #close} then also closes the connection. */
@@ -124,6 +140,10 @@ public final class RpcStream implements AutoCloseable {
     /** Cancels the call if it has not ended. */
     @Override
     public void close() {
+        if (!closed) {
+            closed = true;
+            room.release(QUEUE_BYTES); // the reader of the connection may be waiting
+        }
         connection.cancel(this);
         if (alone) connection.close();
     }

@@ -120,7 +120,7 @@ class ChangeFileTest {
     }
 
     @Test
-    void revisionInParts_countsOnceItIsWhole() throws IOException {
+    void revisionInParts_countsOnceItIsWhole_andNoChangeIsRepeated() throws IOException {
         var revisions = new Revisions(6);
         var subs = new StringBuilder();
         Revisions.Changes told = (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
@@ -130,7 +130,7 @@ class ChangeFileTest {
         revisions.add(changes(true, 7, 8, 8), told);
         revisions.add(changes(false, 8), told);
         assertEquals(8, revisions.whole());
-        assertEquals("7/0 8/0 8/0 8/1 8/2 ", subs.toString());
+        assertEquals("7/0 8/0 8/1 8/2 ", subs.toString());
     }
 
     @Test

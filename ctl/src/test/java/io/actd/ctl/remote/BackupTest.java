@@ -202,6 +202,21 @@ class BackupTest {
                 .startsWith("1 Error: that moment can not be brought back"));
     }
 
+    @Test
+    void revisionInManyFragments_isSavedAndRestored() throws Exception {
+        save(Duration.ofHours(1));
+        awaitSaved(put("kept", "1"));
+        for (int i = 0; i < 20; i++) put("long/" + i + "k".repeat(500_000), "v");
+        tool.run("del", "--prefix", "long/");
+        long last = put("after", "1");
+        awaitSaved(last);
+        endBackup();
+
+        try (var member = restored("last")) {
+            assertEquals(pairs(tool, last), pairs(new Tool(member.clientUrls().getFirst()), 0));
+        }
+    }
+
     private static long revisionAfterPut(Tool tool) {
         var out = tool.run("put", "later", "x", "-w", "fields").out();
         return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
