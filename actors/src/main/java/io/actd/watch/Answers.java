@@ -41,6 +41,14 @@ final class Answers {
         return answer(header, id).setCanceled(true).build();
     }
 
+    /** The server cancels a watch. */
+    static WatchResponse canceled(ResponseHeader header, long id, Refusal refusal) {
+        return answer(header, id)
+                .setCanceled(true)
+                .setCancelReason(reason(refusal))
+                .build();
+    }
+
     /** Spec W-25; the header has revision 0. */
     static WatchResponse compacted(ResponseHeader header, long id, long compactRevision) {
         return answer(header, id)

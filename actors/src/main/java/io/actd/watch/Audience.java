@@ -19,8 +19,15 @@ import org.jspecify.annotations.Nullable;
  * watches.
  */
 final class Audience {
+    /** Heap of one delivery, and of one entry in its list of events. */
+    private static final int DELIVERY_BYTES = 48;
+
+    private static final int REFERENCE_BYTES = 8;
+
     private final KeyRangeMap<Interest> interests = new KeyRangeMap<>();
     private final List<Interest> touched = new ArrayList<>();
+    /** Heap of all deliveries that are gathered or not yet handled, without their events. */
+    private long routingBytes;
 
     /** A watch stream as the hub sees it. */
     static final class Listener {
@@ -31,6 +38,8 @@ final class Audience {
         private List<Delivery> deliveries = new ArrayList<>();
 
         private long deliveryBytes;
+        /** This listener's part of {@link Audience#routingBytes}. */
+        private long routingBytes;
         /** Live messages sent to the stream and not yet handled by it, and their bytes. */
         int unhandledMessages;
 
@@ -67,7 +76,7 @@ final class Audience {
     /** A key range with at least one watch. */
     private static final class Interest {
         final KeyRange range;
-        final Set<Registration> registrations = new LinkedHashSet<>();
+        final Set<Registration> registrations = new LinkedHashSet<>(2);
         /** Events of the revision at hand. */
         @Nullable
         List<Event> events;
@@ -110,28 +119,61 @@ final class Audience {
     /**
      * Adds one delivery for each watch the revision touches. Listeners that had no delivery yet are added to
      * {@code reached}.
+     *
+     * @return false, with no delivery added, if all deliveries together would take more than {@code maxBytes} of heap
      */
-    void gather(RevisionEvents revision, List<Listener> reached) {
+    boolean gather(RevisionEvents revision, List<Listener> reached, long maxBytes) {
+        var room = new long[] {maxBytes - routingBytes};
         for (var event : revision.events()) {
+            if (room[0] < 0) break;
             interests.forEachContaining(event.getKv().getKey(), interest -> {
+                long watches = interest.registrations.size();
                 if (interest.events == null) {
                     interest.events = new ArrayList<>(1);
                     touched.add(interest);
+                    room[0] -= watches * DELIVERY_BYTES;
                 }
                 interest.events.add(event);
+                room[0] -= watches * REFERENCE_BYTES;
             });
         }
+        boolean fits = room[0] >= 0;
         for (var interest : touched) {
-            var events = List.copyOf(interest.events == null ? List.of() : interest.events);
+            if (fits && interest.events != null) add(interest, revision.revision(), interest.events, reached);
             interest.events = null;
-            long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
-            for (var registration : interest.registrations) {
-                var listener = registration.listener();
-                if (listener.deliveries.isEmpty()) reached.add(listener);
-                listener.deliveries.add(new Delivery(registration.number(), revision.revision(), events, bytes));
-                listener.deliveryBytes += bytes;
-            }
         }
         touched.clear();
+        return fits;
+    }
+
+    private void add(Interest interest, long revision, List<Event> gathered, List<Listener> reached) {
+        var events = List.copyOf(gathered);
+        long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
+        for (var registration : interest.registrations) {
+            var listener = registration.listener();
+            if (listener.deliveries.isEmpty()) reached.add(listener);
+            listener.deliveries.add(new Delivery(registration.number(), revision, events, bytes));
+            listener.deliveryBytes += bytes;
+            listener.routingBytes += routingBytes(events);
+            routingBytes += routingBytes(events);
+        }
+    }
+
+    private static long routingBytes(List<Event> events) {
+        return DELIVERY_BYTES + (long) events.size() * REFERENCE_BYTES;
+    }
+
+    /** These deliveries of the listener are handled or dropped. */
+    void release(Listener listener, List<Delivery> deliveries) {
+        for (var delivery : deliveries) {
+            listener.routingBytes -= routingBytes(delivery.events());
+            routingBytes -= routingBytes(delivery.events());
+        }
+    }
+
+    /** The stream of the listener has ended. */
+    void remove(Listener listener) {
+        leaveAll(listener);
+        routingBytes -= listener.routingBytes;
     }
 }

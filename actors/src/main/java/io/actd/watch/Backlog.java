@@ -10,15 +10,19 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
     private final WatchSettings settings;
     private final Set<Watch> behind = new LinkedHashSet<>();
+    /** The watches whose next revision is too large for a page. They take turns, and are not in {@link #behind}. */
+    private final Set<Watch> beforeLarge = new LinkedHashSet<>();
     /** The watches for which a page is being read, in the order of its parts; null if no page is. */
     private @Nullable List<Watch> reading;
+    /** Taken from the memory of all streams for that page. */
+    private long pageBytes;
 
     Backlog(WatchSettings settings) {
         this.settings = settings;
     }
 
     int size() {
-        return behind.size();
+        return behind.size() + beforeLarge.size();
     }
 
     boolean contains(Watch watch) {
@@ -31,6 +35,19 @@ final class Backlog {
 
     void remove(Watch watch) {
         behind.remove(watch);
+        beforeLarge.remove(watch);
+    }
+
+    /** The next revision of the watch has to be sent as a {@link LargeRevision}. */
+    void addLarge(Watch watch) {
+        behind.remove(watch);
+        beforeLarge.add(watch);
+    }
+
+    /** The watch that has waited longest since {@link #addLarge}; null if there is none. */
+    @Nullable
+    Watch nextLarge() {
+        return beforeLarge.isEmpty() ? null : beforeLarge.iterator().next();
     }
 
     /** The next page, for watches that are about equally far behind; null if there is none to read now. */
@@ -47,7 +64,9 @@ final class Backlog {
             if (together.size() == maxWatches) break;
         }
         reading = together;
-        return new HistoryScan(List.copyOf(parts), settings.pageRevisions(), settings.fair(settings.pageBytes()));
+        pageBytes = settings.fair(settings.pageBytes());
+        settings.waiting().take(pageBytes);
+        return new HistoryScan(List.copyOf(parts), settings.pageRevisions(), pageBytes);
     }
 
     /**
@@ -66,6 +85,13 @@ final class Backlog {
         if (reading == null) throw new IllegalStateException("no page was being read");
         var done = reading;
         reading = null;
+        releasePage();
         return done;
+    }
+
+    /** Returns the memory for the page that is being read, if there is one. */
+    void releasePage() {
+        settings.waiting().free(pageBytes);
+        pageBytes = 0;
     }
 }

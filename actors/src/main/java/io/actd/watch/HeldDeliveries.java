@@ -1,5 +1,6 @@
 package io.actd.watch;
 
+import io.actd.mvcc.RevisionEvents;
 import io.actd.watch.WatchStream.Delivery;
 import java.util.List;
 
@@ -17,12 +18,17 @@ final class HeldDeliveries {
 
     /** False if there is no room. */
     boolean hold(Watch watch, Delivery delivery) {
-        if (count >= settings.heldDeliveries() || bytes >= settings.fair(settings.heldBytes())) return false;
+        long size = heapBytes(delivery);
+        if (count >= settings.heldDeliveries() || bytes + size > settings.fair(settings.heldBytes())) return false;
         watch.held.add(delivery);
         count++;
-        bytes += delivery.bytes();
-        settings.waiting().take(delivery.bytes());
+        bytes += size;
+        settings.waiting().take(size);
         return true;
+    }
+
+    private static long heapBytes(Delivery delivery) {
+        return delivery.bytes() + (long) delivery.events().size() * RevisionEvents.EVENT_OVERHEAD_BYTES;
     }
 
     /** Takes out the deliveries held for a watch, in order. */
@@ -31,8 +37,8 @@ final class HeldDeliveries {
         watch.held.clear();
         count -= taken.size();
         for (var delivery : taken) {
-            bytes -= delivery.bytes();
-            settings.waiting().free(delivery.bytes());
+            bytes -= heapBytes(delivery);
+            settings.waiting().free(heapBytes(delivery));
         }
         return taken;
     }

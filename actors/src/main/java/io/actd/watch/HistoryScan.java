@@ -1,7 +1,7 @@
 package io.actd.watch;
 
-import com.google.protobuf.ByteString;
 import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.MvccStore.HistoryPage;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +11,7 @@ import java.util.List;
  * it runs on a thread for blocking work.
  *
  * @param parts the watches, and from which revision each must read
+ * @param maxBytes heap for the events of all parts together, previous pairs included
  */
 record HistoryScan(List<Part> parts, int maxRevisions, long maxBytes) {
     /** @param from lowest revision whose events the watch still needs */
@@ -22,49 +23,52 @@ record HistoryScan(List<Part> parts, int maxRevisions, long maxBytes) {
      * @param storeRevision store revision when reading began: headers carry it (spec W-16)
      * @param compacted the store refused to read; parts that need a revision below {@code compactedRevision} can not go
      *     on
-     * @param nextRevision all revisions below this one were read
-     * @param selected for each part, in order, the events for its client; empty if the store refused
+     * @param selected for each part, in order; empty if the store refused
      */
-    record Result(
-            long storeRevision,
-            boolean compacted,
-            long compactedRevision,
-            long nextRevision,
-            List<List<Event>> selected) {}
+    record Result(long storeRevision, boolean compacted, long compactedRevision, List<Selected> selected) {}
+
+    /**
+     * The events for the client of one part.
+     *
+     * @param nextRevision all revisions below this one were read
+     * @param nextIsLarge that revision is too large for a page
+     */
+    record Selected(List<Event> events, long bytes, long nextRevision, boolean nextIsLarge) {}
 
     Result run(MvccStore store) {
         long to = store.revision();
         long from = parts.stream().mapToLong(Part::from).min().orElseThrow();
-        var collected = new ArrayList<List<Event>>(parts.size());
-        for (int i = 0; i < parts.size(); i++) collected.add(new ArrayList<>());
-        if (from > to) return new Result(to, false, 0, from, collected);
-
-        var index = index();
-        var page = store.history(from, to, index::covers, maxRevisions, maxBytes);
-        if (page.refusal() != null) return new Result(to, true, store.compactedRevision(), from, List.of());
-        for (var revision : page.revisions()) {
-            for (var event : revision.events()) {
-                ByteString key = event.getKv().getKey();
-                index.forEachContaining(key, interested -> {
-                    for (int part : interested) {
-                        if (parts.get(part).from() <= revision.revision())
-                            collected.get(part).add(event);
-                    }
-                });
-            }
+        var ranges = new KeyRangeMap<Part>();
+        for (var part : parts) ranges.computeIfAbsent(part.spec().range(), () -> part);
+        var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, maxBytes);
+        if (page.refusal() != null) return new Result(to, true, store.compactedRevision(), List.of());
+        var selected = new ArrayList<Selected>(parts.size());
+        long room = maxBytes;
+        for (var part : parts) {
+            selected.add(select(part, page, room, store));
+            room -= selected.getLast().bytes();
         }
-        for (int i = 0; i < parts.size(); i++) {
-            collected.set(i, parts.get(i).spec().select(collected.get(i), store));
-        }
-        return new Result(to, false, 0, page.nextRevision(), collected);
+        return new Result(to, false, 0, selected);
     }
 
-    /** The numbers of the parts, by the key range they watch. */
-    private KeyRangeMap<List<Integer>> index() {
-        var index = new KeyRangeMap<List<Integer>>();
-        for (int i = 0; i < parts.size(); i++) {
-            index.computeIfAbsent(parts.get(i).spec().range(), ArrayList::new).add(i);
+    /** Takes whole revisions while they fit into {@code room}. */
+    private Selected select(Part part, HistoryPage page, long room, MvccStore store) {
+        var spec = part.spec();
+        var events = new ArrayList<Event>();
+        var inRange = new ArrayList<Event>();
+        long bytes = 0;
+        for (var revision : page.revisions()) {
+            if (revision.revision() < part.from()) continue;
+            inRange.clear();
+            for (var event : revision.events()) {
+                if (spec.range().contains(event.getKv().getKey())) inRange.add(event);
+            }
+            long more = spec.heapBytes(inRange, store);
+            if (bytes + more > room) return new Selected(events, bytes, revision.revision(), more > maxBytes);
+            events.addAll(spec.select(inRange, store));
+            bytes += more;
         }
-        return index;
+        long next = Math.max(part.from(), page.nextRevision());
+        return new Selected(events, bytes, next, page.nextIsLarge() && next == page.nextRevision());
     }
 }

@@ -1,6 +1,7 @@
 package io.actd.watch;
 
 import com.google.protobuf.CodedOutputStream;
+import io.actd.mvcc.RevisionEvents;
 import io.actd.protocol.api.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,8 @@ final class Outgoing {
     private boolean busy;
 
     private long deliveringBytes;
+    /** True while a large revision has the outlet to itself: clients expect the fragments of a response in a row. */
+    private boolean paused;
 
     Outgoing(WatchOutlet outlet, WatchSettings settings) {
         this.outlet = outlet;
@@ -37,7 +40,7 @@ final class Outgoing {
 
     void add(WatchResponse answer) {
         queue.add(answer);
-        int size = answer.getSerializedSize();
+        long size = answer.getSerializedSize() + (answer.getEventsCount() + 1L) * RevisionEvents.EVENT_OVERHEAD_BYTES;
         bytes += size;
         settings.waiting().take(size);
     }
@@ -47,6 +50,26 @@ final class Outgoing {
         boolean large = answer.getSerializedSize() >= settings.fragmentBytes() && answer.getEventsCount() > 1;
         if (mayFragment && large) fragments(answer).forEach(this::add);
         else add(answer);
+    }
+
+    /** Whether the outlet has been given every response that was added. */
+    boolean isFlushed() {
+        return queue.isEmpty();
+    }
+
+    boolean isBusy() {
+        return busy;
+    }
+
+    /** While it is paused, added responses stay in the queue. */
+    void setPaused(boolean now) {
+        paused = now;
+    }
+
+    /** Hands a response to the outlet ahead of the queue. The outlet must not be busy. */
+    void send(StoredResponse response) {
+        busy = true;
+        outlet.sendStored(response);
     }
 
     /** The outlet took the last batch. */
@@ -63,7 +86,7 @@ final class Outgoing {
 
     /** Hands everything queued to the outlet if it is free. */
     void flush() {
-        if (busy || queue.isEmpty()) return;
+        if (busy || paused || queue.isEmpty()) return;
         var batch = queue;
         queue = new ArrayList<>();
         deliveringBytes = bytes;

@@ -20,7 +20,10 @@ final class Watch {
     }
 
     final WatchSpec spec;
-    final ArrayDeque<Delivery> held = new ArrayDeque<>();
+    /** Size of the key and the range end in the create request. */
+    final int keyBytes;
+
+    final ArrayDeque<Delivery> held = new ArrayDeque<>(0);
     State state = State.JOINING;
     /**
      * Lowest revision whose events may still be sent; monotonic. Events below it are dropped, whether they come live or
@@ -38,8 +41,9 @@ final class Watch {
     /** A progress note is due as soon as the hub tells the revision. */
     boolean noteDue;
 
-    Watch(WatchSpec spec) {
+    Watch(WatchSpec spec, int keyBytes) {
         this.spec = spec;
+        this.keyBytes = keyBytes;
         this.next = spec.startRevision();
     }
 

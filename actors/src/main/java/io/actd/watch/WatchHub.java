@@ -34,6 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * <p>Bounds: a stream may leave a limited number of live messages unhandled, in number and in bytes. At the limit all
  * its watches leave the live path, and the stream is told from which revision on it has to read history (spec W-32).
+ * The same happens to all streams at a revision whose events are omitted, or if routing it would take too much memory.
  * The hub never waits for a slow stream.
  *
  * <p>Failures: if the hub fails, it ends all streams with an error that clients retry, and starts again at the store's
@@ -65,8 +66,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     /** A stream: send no more events for this number. */
     record Leave(ActorRef<WatchStream.Command> stream, long number) implements Command {}
 
-    /** A stream: one live message of so many bytes is handled. */
-    record Handled(ActorRef<WatchStream.Command> stream, long bytes) implements Command {}
+    /** A stream: this live message is handled. */
+    record Handled(ActorRef<WatchStream.Command> stream, WatchStream.Live live) implements Command {}
 
     /** A stream: tell me up to which revision I was sent all events. */
     record AskPublished(ActorRef<WatchStream.Command> stream, boolean manual) implements Command {}
@@ -157,8 +158,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                     revision.revision());
             publishedRevision = revision.revision();
             if (audience.isEmpty()) continue;
-            if (revision.isOmitted()) lagAll(before + 1);
-            else audience.gather(revision, reached);
+            if (revision.isOmitted() || !audience.gather(revision, reached, settings.routingBytes())) {
+                lagAll(before + 1);
+            }
         }
         for (var listener : reached) {
             if (!listener.listens()) continue;
@@ -182,7 +184,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     }
 
     private void lag(Listener listener, long from) {
-        listener.takeDeliveries();
+        audience.release(listener, listener.takeDeliveries());
         audience.leaveAll(listener);
         listener.stream.tell(new WatchStream.Lagging(from));
     }
@@ -251,7 +253,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         var listener = listeners.get(handled.stream());
         if (listener == null) return;
         listener.unhandledMessages--;
-        listener.unhandledBytes -= handled.bytes();
+        listener.unhandledBytes -= handled.live().bytes();
+        audience.release(listener, handled.live().deliveries());
     }
 
     private void onCensus(Census census) {
@@ -267,7 +270,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private void onStreamEnded(ActorRef<?> stream, boolean failed) {
         var listener = listeners.remove(stream);
         if (listener == null) return;
-        audience.leaveAll(listener);
+        audience.remove(listener);
         watches -= listener.watches;
         slowWatches -= listener.slowWatches;
         reportCensus();

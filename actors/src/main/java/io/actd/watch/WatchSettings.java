@@ -16,6 +16,8 @@ import java.time.Duration;
  * @param heldBytes the same in bytes
  * @param pageRevisions revisions read from history at a time, and in one answer (spec W-15)
  * @param pageBytes approximate number of bytes read from history at a time
+ * @param bufferedBytes the events of a revision are kept in memory up to this size; larger ones become a {@link StoredResponse}
+ * @param maxResponseBytes a watch without {@code fragment} is canceled if one revision needs a larger response
  * @param waiting memory for everything that all streams together keep for their clients
  */
 public record WatchSettings(
@@ -29,16 +31,26 @@ public record WatchSettings(
         long heldBytes,
         int pageRevisions,
         long pageBytes,
+        long bufferedBytes,
+        long maxResponseBytes,
         Memory.Share waiting) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    /**
-     * A stream's limit in bytes. It is lower while all streams together keep too much, but still enough for clients
-     * that read their answers.
-     */
+    /** No limit of a stream falls below this, so that clients that do not read can only slow the others down. */
+    private static final long MIN_BYTES = 4 * KIB;
+
+    /** A stream's limit in bytes at this moment. It falls as {@link #waiting} fills up. */
     long fair(long bytes) {
-        return waiting.isFull() ? bytes / 16 : bytes;
+        long held = waiting.heldBytes();
+        long limit = waiting.limitBytes();
+        long share = held < limit / 2 ? limit / 4 : held < limit ? limit / 256 : 0;
+        return Math.min(bytes, Math.max(share, MIN_BYTES));
+    }
+
+    /** Heap for the lists that carry live events from the hub to all streams. The events themselves are shared. */
+    long routingBytes() {
+        return Math.max(liveBytes, waiting.limitBytes() / 2);
     }
 
     /** @param maxRequestBytes largest replicated command */
@@ -54,6 +66,8 @@ public record WatchSettings(
                 2 * MIB,
                 1000,
                 MIB,
+                8 * MIB,
+                Integer.MAX_VALUE,
                 memory.of(Memory.Holder.WATCHES));
     }
 }

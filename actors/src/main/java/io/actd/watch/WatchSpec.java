@@ -3,6 +3,7 @@ package io.actd.watch;
 import com.google.protobuf.ByteString;
 import io.actd.mvcc.KeyRange;
 import io.actd.mvcc.MvccStore;
+import io.actd.mvcc.RevisionEvents;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -89,11 +90,28 @@ record WatchSpec(
         if (puts && deletes && !prevKv) return events;
         var selected = new ArrayList<Event>(events.size());
         for (var event : events) {
-            if (event.getType() == Event.EventType.PUT ? puts : deletes) {
+            if (wants(event)) {
                 selected.add(prevKv ? withPrevious(event, store) : event);
             }
         }
         return selected;
+    }
+
+    /** Spec W-13. */
+    boolean wants(Event event) {
+        return event.getType() == Event.EventType.PUT ? puts : deletes;
+    }
+
+    /** The heap that the result of {@link #select} would take. Reads no value. */
+    long heapBytes(List<Event> events, MvccStore store) {
+        long bytes = 0;
+        for (var event : events) {
+            if (!wants(event)) continue;
+            bytes += event.getSerializedSize() + RevisionEvents.EVENT_OVERHEAD_BYTES;
+            if (prevKv)
+                bytes += store.sizeAt(event.getKv().getKey(), event.getKv().getModRevision() - 1);
+        }
+        return bytes;
     }
 
     /** Spec W-12. */

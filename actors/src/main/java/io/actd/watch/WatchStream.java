@@ -1,6 +1,9 @@
 package io.actd.watch;
 
 import io.actd.door.MemberMetrics;
+import io.actd.environment.engine.BackendClosed;
+import io.actd.mvcc.ReadOvertaken;
+import io.actd.protocol.Refusal;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -13,7 +16,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -36,14 +41,26 @@ import org.jspecify.annotations.Nullable;
  * later (spec W-32). The same happens if too many live events are held for watches that still read history. One page of
  * history is read at a time, for all watches that are about equally far behind.
  *
- * <p>Failures: the stream stops and the hub ends its RPC.
+ * <p>A revision that is too large to keep in memory is sent from the store, for one watch at a time ({@link LargeRevision}).
+ * That watch is unsynced meanwhile, and all other responses wait.
+ *
+ * <p>Failures: the stream stops and the hub ends its RPC. If the store loses a revision of which a part was sent, the stream fails
+ * the RPC itself.
  */
 public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Command> {
     /** Messages to a stream. */
     public sealed interface Command {}
 
-    /** The client sent a request. The sender keeps at most a bounded number unacknowledged. */
-    public record Request(WatchRequest request, Runnable accepted) implements Command {}
+    /**
+     * The client sent a request. The sender keeps at most a bounded number unacknowledged.
+     *
+     * @param overLimit it was a create request for which the sender had no memory; it is refused whatever its content
+     */
+    public record Request(WatchRequest request, boolean overLimit, Runnable accepted) implements Command {
+        public Request(WatchRequest request, Runnable accepted) {
+            this(request, false, accepted);
+        }
+    }
 
     /** The outlet took the last batch: the next may be sent. */
     public enum Delivered implements Command {
@@ -73,6 +90,22 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private record Scanned(
             HistoryScan.@Nullable Result result, @Nullable Throwable failure) implements Command {}
 
+    private record Measured(
+            @Nullable StoredResponse response, @Nullable Throwable failure) implements Command {}
+
+    /** The large revision that is being sent. */
+    private static final class Transfer {
+        final Watch watch;
+        final LargeRevision revision;
+        boolean measuring;
+        boolean begun;
+
+        Transfer(Watch watch, LargeRevision revision) {
+            this.watch = watch;
+            this.revision = revision;
+        }
+    }
+
     /** The timer (spec W-21). */
     enum ProgressTick implements Command {
         INSTANCE
@@ -94,6 +127,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private final HeldDeliveries held;
     private final ProgressNotes progress;
+    private @Nullable Transfer transfer;
 
     private final Deque<Request> requests = new ArrayDeque<>();
     /** The request whose answer needs the hub first; later ones wait, so that answers keep their order (spec W-2). */
@@ -154,6 +188,9 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             case Lagging lagging -> onLagging(lagging.fromRevision());
             case PublishedUpTo published -> onPublishedUpTo(published);
             case Scanned scanned -> onScanned(scanned);
+            case Measured measured -> {
+                if (!onMeasured(Objects.requireNonNull(transfer), measured)) return Behaviors.stopped();
+            }
             case ProgressTick tick -> progress.tick();
         }
         moveOn();
@@ -165,12 +202,15 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (!(signal instanceof PostStop)) return Behaviors.unhandled();
         outgoing.close();
         held.close();
+        behind.releasePage();
+        if (transfer != null) transfer.revision.close();
         return this;
     }
 
     /** Does all that can be done now: the message just handled may have made room or brought work. */
     private void moveOn() {
         outgoing.flush();
+        sendLarge();
         while (current == null && !requests.isEmpty() && outgoing.hasRoom()) onRequest(requests.remove());
         readHistory();
         outgoing.flush();
@@ -181,6 +221,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onRequest(Request request) {
         current = request;
+        if (request.overLimit()) {
+            refuse(Refusal.TOO_MANY_WATCHES);
+            return;
+        }
         switch (request.request().getRequestUnionCase()) {
             case CREATE_REQUEST -> onCreate(request.request().getCreateRequest());
             case CANCEL_REQUEST -> onCancel(request.request().getCancelRequest());
@@ -199,15 +243,21 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void onCreate(WatchCreateRequest create) {
         var refusal = WatchSpec.refusal(create, outlet::refusal, watches::containsKey);
+        int keyBytes = create.getKey().size() + create.getRangeEnd().size();
         if (refusal != null) {
-            outgoing.add(Answers.refused(source.headers().at(storeRevision()), refusal));
-            requestDone();
+            outlet.released(keyBytes);
+            refuse(refusal);
             return;
         }
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
-        var watch = new Watch(WatchSpec.of(create, id));
+        var watch = new Watch(WatchSpec.of(create, id), keyBytes);
         watches.put(id, watch);
         join(watch);
+    }
+
+    private void refuse(Refusal refusal) {
+        outgoing.add(Answers.refused(source.headers().at(storeRevision()), refusal));
+        requestDone();
     }
 
     /** Spec W-4. */
@@ -267,13 +317,17 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             if (watch.state != Watch.State.HOLDING) deliver(watch, delivery);
             else if (!held.hold(watch, delivery)) fallBehind(watch, watch.next);
         }
-        hub.tell(new WatchHub.Handled(self, live.bytes()));
+        hub.tell(new WatchHub.Handled(self, live));
     }
 
     private void deliver(Watch watch, Delivery delivery) {
         if (delivery.revision() < watch.next) return;
         if (!outgoing.hasRoom()) {
             fallBehind(watch, delivery.revision());
+            return;
+        }
+        if (watch.spec.heapBytes(delivery.events(), source.store().get()) > settings.fair(settings.bufferedBytes())) {
+            awaitLarge(watch, delivery.revision());
             return;
         }
         watch.next = delivery.revision() + 1;
@@ -330,19 +384,28 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
             if (!behind.contains(watch)) continue; // cancelled meanwhile
-            if (!page.compacted()) onHistory(watch, page, page.selected().get(i));
+            if (!page.compacted())
+                onHistory(watch, page.storeRevision(), page.selected().get(i));
             else if (watch.next < page.compactedRevision()) onCompacted(watch, page.compactedRevision());
         }
     }
 
-    private void onHistory(Watch watch, HistoryScan.Result result, List<Event> selected) {
-        if (!selected.isEmpty() && !outgoing.hasRoom()) return; // read again later
-        send(watch, result.storeRevision(), selected);
-        watch.next = Math.max(watch.next, result.nextRevision());
+    private void onHistory(Watch watch, long storeRevision, HistoryScan.Selected selected) {
+        if (!selected.events().isEmpty() && !outgoing.hasRoom()) return; // read again later
+        send(watch, storeRevision, selected.events());
+        // If other watches have filled the page, this one keeps its place in the backlog.
+        boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
+        if (selected.nextIsLarge()) awaitLarge(watch, selected.nextRevision());
+        else if (served) advance(watch, selected.nextRevision(), storeRevision);
+    }
+
+    /** An unsynced watch has everything below {@code next}. */
+    private void advance(Watch watch, long next, long storeRevision) {
+        watch.next = Math.max(watch.next, next);
         behind.remove(watch);
         if (watch.state == Watch.State.HOLDING && watch.next > watch.joinedAt) {
             goLive(watch);
-        } else if (watch.state == Watch.State.LAGGING && watch.next > result.storeRevision()) {
+        } else if (watch.state == Watch.State.LAGGING && watch.next > storeRevision) {
             join(watch);
         } else {
             behind.add(watch); // at the end: the others come first
@@ -368,6 +431,88 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         behind.remove(watch);
         watches.remove(watch.spec.id());
         watch.state = Watch.State.ENDED;
+        outlet.released(watch.keyBytes);
+    }
+
+    // ---- large revisions
+
+    private void awaitLarge(Watch watch, long revision) {
+        fallBehind(watch, revision);
+        behind.addLarge(watch);
+    }
+
+    /** Takes the next step of the transfer once the outlet is free, or begins a transfer. */
+    private void sendLarge() {
+        if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
+            var watch = transfer.watch;
+            endTransfer(transfer);
+            if (watch.state != Watch.State.ENDED) advance(watch, watch.next + 1, storeRevision());
+            outgoing.flush();
+        }
+        // Earlier events of the watch may be in the queue.
+        if (transfer == null && outgoing.isFlushed()) transfer = beginTransfer();
+        if (transfer == null || transfer.measuring || outgoing.isBusy()) return;
+        transfer.measuring = true;
+        getContext()
+                .pipeToSelf(
+                        CompletableFuture.supplyAsync(transfer.revision::measure, source.blocking()), Measured::new);
+    }
+
+    /** Null if no watch waits for a transfer. */
+    private @Nullable Transfer beginTransfer() {
+        var watch = behind.nextLarge();
+        if (watch == null) return null;
+        outgoing.setPaused(true);
+        var spec = watch.spec;
+        var reader = source.store().get().readRevision(watch.next, spec.range(), spec.prevKv());
+        var head = Answers.events(source.headers().at(watch.next), spec.id(), List.of());
+        return new Transfer(watch, new LargeRevision(reader, spec, head, settings));
+    }
+
+    private void endTransfer(Transfer ended) {
+        ended.revision.close();
+        transfer = null;
+        outgoing.setPaused(false);
+    }
+
+    /** False if the stream has failed. */
+    private boolean onMeasured(Transfer active, Measured measured) {
+        active.measuring = false;
+        if (measured.failure() != null) return onUnreadable(active, measured.failure());
+        var watch = active.watch;
+        var response = measured.response();
+        if (watch.state == Watch.State.ENDED && !active.begun) {
+            endTransfer(active);
+        } else if (response != null && response.sizeBytes() > settings.maxResponseBytes()) {
+            endTransfer(active);
+            end(watch);
+            var header = source.headers().at(storeRevision());
+            outgoing.add(Answers.canceled(header, watch.spec.id(), Refusal.WATCH_RESPONSE_TOO_LARGE));
+        } else if (response != null) {
+            active.begun = true;
+            watch.quiet = false;
+            outgoing.send(response);
+            metrics.watchEventsSent(response.eventCount());
+        }
+        return true;
+    }
+
+    /** If nothing was sent, the watch goes back to the history, where it may find that it is compacted (spec W-25, W-31). */
+    private boolean onUnreadable(Transfer active, Throwable failure) {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof ReadOvertaken || cause instanceof BackendClosed)) {
+            throw new IllegalStateException("a revision could not be read", cause);
+        }
+        if (active.begun) {
+            outlet.fail(Refusal.WATCH_INTERRUPTED);
+            return false;
+        }
+        endTransfer(active);
+        if (active.watch.state != Watch.State.ENDED) {
+            behind.remove(active.watch);
+            behind.add(active.watch);
+        }
+        return true;
     }
 
     // ---- progress

@@ -26,6 +26,9 @@ final class WatchClient implements WatchOutlet {
     final BlockingQueue<WatchResponse> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<Refusal> failures = new LinkedBlockingQueue<>();
     final AtomicInteger accepted = new AtomicInteger();
+    /** Responses that were read from the store when they were sent. */
+    final AtomicInteger stored = new AtomicInteger();
+
     private volatile @Nullable ActorRef<WatchStream.Command> stream;
     private boolean reading = true;
     private @Nullable List<WatchResponse> unread;
@@ -35,6 +38,14 @@ final class WatchClient implements WatchOutlet {
         if (unread != null) throw new AssertionError("a second batch before Delivered");
         unread = responses;
         if (reading) read();
+    }
+
+    @Override
+    public void sendStored(StoredResponse response) {
+        var whole = response.readAll();
+        assertEquals(whole.getSerializedSize(), response.sizeBytes());
+        stored.incrementAndGet();
+        send(List.of(whole));
     }
 
     @Override

@@ -38,8 +38,25 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class WatchEnvironment implements AutoCloseable {
     static final Duration PROGRESS = Duration.ofSeconds(10);
-    static final WatchSettings SETTINGS = new WatchSettings(
-            PROGRESS, 2 << 20, 128, 4 << 20, 128, 1 << 20, 1024, 2 << 20, 1000, 1 << 20, waiting(1 << 30));
+    static final WatchSettings SETTINGS = settings(1 << 30, 2 << 20, Integer.MAX_VALUE);
+
+    /** The usual settings with other limits on memory. */
+    static WatchSettings settings(long heapBytes, int fragmentBytes, long maxResponseBytes) {
+        return new WatchSettings(
+                PROGRESS,
+                fragmentBytes,
+                128,
+                4 << 20,
+                128,
+                1 << 20,
+                1024,
+                2 << 20,
+                1000,
+                1 << 20,
+                8 << 20,
+                maxResponseBytes,
+                waiting(heapBytes));
+    }
 
     /** The memory share for all streams together, with a heap of that size. */
     static Memory.Share waiting(long heapBytes) {
@@ -151,12 +168,14 @@ final class WatchEnvironment implements AutoCloseable {
         assertNull(store.compact(revision));
     }
 
-    /** Removes the revisions that the accepted compaction does not keep. */
+    /** Removes the revisions that the accepted compaction does not keep, unless it has to wait for a reader. */
     void removeCompacted() {
         var flush = backend.beginFlush();
         if (flush != null) flush.run();
-        for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
-            while (run.step(100)) {}
+        for (int steps = 0; steps < 1000; steps++) {
+            var run = store.compactionRun();
+            if (run == null) return;
+            run.step(100);
         }
     }
 

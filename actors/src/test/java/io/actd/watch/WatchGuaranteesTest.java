@@ -23,7 +23,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class WatchGuaranteesTest {
     private static final WatchSettings TIGHT = new WatchSettings(
-            WatchEnvironment.PROGRESS, 600, 3, 2000, 4, 2000, 5, 2000, 7, 1500, WatchEnvironment.waiting(20_000));
+            WatchEnvironment.PROGRESS,
+            600,
+            3,
+            2000,
+            4,
+            2000,
+            5,
+            2000,
+            7,
+            1500,
+            500,
+            Integer.MAX_VALUE,
+            WatchEnvironment.waiting(20_000));
 
     private static final int STEPS = 1500;
 

@@ -80,19 +80,7 @@ class WatchPressureTest {
 
     @Test
     void whatAllSlowReadersHold_isBounded() {
-        long heapBytes = 20 << 20;
-        var tight = new WatchSettings(
-                WatchEnvironment.PROGRESS,
-                2 << 20,
-                128,
-                4 << 20,
-                128,
-                1 << 20,
-                1024,
-                2 << 20,
-                1000,
-                1 << 20,
-                WatchEnvironment.waiting(heapBytes));
+        var tight = WatchEnvironment.settings(20 << 20, 2 << 20, Integer.MAX_VALUE);
         var value = "v".repeat(10_000);
         try (var full = new WatchEnvironment(tight, Runnable::run)) {
             var slow = new ArrayList<WatchClient>();
@@ -108,8 +96,8 @@ class WatchPressureTest {
                 assertExactly(i + 2, i + 2, quick.eventsUpTo(i + 2));
             }
             full.awaitCensus(41, 40, 41);
-            // Each stream may still hold a sixteenth of its usual limit, in a batch and in the queue behind it.
-            long most = tight.waiting().limitBytes() + 40 * 2 * (tight.queuedBytes() / 16 + 2L * value.length());
+            // Beyond the limit, each stream may still hold 4 KiB in a batch and in the queue behind it.
+            long most = tight.waiting().limitBytes() + 40 * 2 * 4096;
             assertTrue(
                     tight.waiting().heldBytes() <= most, () -> tight.waiting().heldBytes() + " of " + most);
             for (var client : slow) {

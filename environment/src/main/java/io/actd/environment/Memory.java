@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 /**
  * The door to memory: limits the bytes of clients and peers that one member may hold, separately for each {@link Holder}.
  *
- * <p>The limits together are 75 % of the heap. The rest is for the key index, for data that no holder counts, and for the
+ * <p>The limits together are 85 % of the heap. The rest is for the key index, for data that no holder counts, and for the
  * garbage collector. Thread-safe.
  */
 public final class Memory {
@@ -39,6 +39,8 @@ public final class Memory {
         REPLIES(12, 512),
         /** Events that wait for slow watchers. */
         WATCHES(6, 256),
+        /** Open watch streams, their watches, and the requests that will create watches. */
+        WATCHERS(10, 1024),
         /** Key-values that were read recently. */
         CACHE(5, 64);
 

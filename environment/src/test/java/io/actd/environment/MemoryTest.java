@@ -20,7 +20,7 @@ class MemoryTest {
         var memory = Memory.ofHeap(heapBytes);
         var limits = Arrays.stream(Holder.values())
                 .mapToLong(holder -> memory.of(holder).limitBytes());
-        assertTrue(limits.sum() <= heapBytes / 100 * 75);
+        assertTrue(limits.sum() <= heapBytes / 100 * 85);
         for (var holder : Holder.values()) {
             assertTrue(memory.of(holder).limitBytes() >= 8 * LARGEST_REQUEST_BYTES, holder.label());
         }

@@ -26,6 +26,7 @@ import io.actd.api.service.LeaseService;
 import io.actd.api.service.MaintenanceService;
 import io.actd.api.service.Proposer;
 import io.actd.api.stream.Streams;
+import io.actd.api.stream.WatchCalls;
 import io.actd.environment.Memory;
 import io.actd.member.MemberApi;
 import io.actd.protocol.api.Rpc;
@@ -182,8 +183,9 @@ public final class ApiServer {
         var openCalls = new OpenCallBudget(member.memory().of(Memory.Holder.OPEN_CALLS), limits);
         var lines = new Lines(member, member, member, proposer, access, openCalls);
         new LockService(lines).into(table);
-        new ElectionService(lines).into(table);
-        new Streams(member, member, member, access, openCalls, config.maxRequestBytes()).into(table);
+        var watches = new WatchCalls(member, access, member.memory(), limits, member.listExecutor());
+        new ElectionService(lines, watches).into(table);
+        new Streams(member, member, watches, access, openCalls, config.maxRequestBytes()).into(table);
         table.requireComplete();
         return table;
     }

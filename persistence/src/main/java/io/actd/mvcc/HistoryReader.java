@@ -17,16 +17,19 @@ final class HistoryReader {
     private final Predicate<ByteString> keys;
     private final int maxRevisions;
     private final long maxBytes;
+    private final long maxRevisionBytes;
     private final List<RevisionEvents> revisions = new ArrayList<>();
     private List<Event> events = new ArrayList<>();
     private long current;
     private long matchedBytes;
     private long readBytes;
+    private long revisionBytes;
 
-    HistoryReader(Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
+    HistoryReader(Predicate<ByteString> keys, int maxRevisions, long maxBytes, long maxRevisionBytes) {
         this.keys = keys;
         this.maxRevisions = maxRevisions;
         this.maxBytes = maxBytes;
+        this.maxRevisionBytes = maxRevisionBytes;
     }
 
     HistoryPage read(BufferedBackend backend, long from, long to) {
@@ -35,27 +38,28 @@ final class HistoryReader {
                 long main = RowKeys.main(rows.key());
                 if (main != current) {
                     endRevision();
-                    if (isFull()) return new HistoryPage(null, revisions, main);
+                    if (isFull()) return new HistoryPage(null, revisions, main, false);
                     current = main;
+                    revisionBytes = 0;
                 }
                 add(rows.key(), rows.value());
+                if (revisionBytes > maxRevisionBytes) return new HistoryPage(null, revisions, main, true);
             }
         }
         endRevision();
-        return new HistoryPage(null, revisions, to + 1);
+        return new HistoryPage(null, revisions, to + 1, false);
     }
 
     private void add(byte[] rowKey, byte[] row) {
         readBytes += row.length;
+        // Rows of other keys count too, so that a reader does not scan a million of them in one step.
+        revisionBytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
         if (row.length == 0) return;
         var kv = Pairs.parse(row);
         if (!keys.test(kv.getKey())) return;
-        matchedBytes += row.length;
-        boolean deleted = RowKeys.isTombstone(rowKey);
-        events.add(Event.newBuilder()
-                .setType(deleted ? Event.EventType.DELETE : Event.EventType.PUT)
-                .setKv(deleted ? Pairs.deleted(kv.getKey(), current) : kv)
-                .build());
+        revisionBytes += row.length;
+        matchedBytes += row.length + RevisionEvents.EVENT_OVERHEAD_BYTES;
+        events.add(Pairs.event(rowKey, kv));
     }
 
     private void endRevision() {

@@ -273,10 +273,22 @@ public final class MvccStore {
      * of that without a match, but never inside a revision.
      */
     public HistoryPage history(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
+        return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, Long.MAX_VALUE));
+    }
+
+    /**
+     * As {@link #history(long, long, Predicate, int, long)}, in at most twice {@code maxBytes} of heap: the page ends before a
+     * revision that is larger than {@code maxBytes}. Use {@link #readRevision} for that one.
+     */
+    public HistoryPage boundedHistory(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
+        return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, maxBytes));
+    }
+
+    private HistoryPage history(long from, long to, HistoryReader pageReader) {
         if (from < compactedRevision) return HistoryPage.compacted(from);
         long last = Math.min(to, revision);
-        if (from > last) return new HistoryPage(null, List.of(), Math.max(from, last + 1));
-        var page = new HistoryReader(keys, maxRevisions, maxBytes).read(backend, from, last);
+        if (from > last) return new HistoryPage(null, List.of(), Math.max(from, last + 1), false);
+        var page = pageReader.read(backend, from, last);
         return from < compactedRevision ? HistoryPage.compacted(from) : page;
     }
 
@@ -284,11 +296,32 @@ public final class MvccStore {
      * @param refusal {@link Refusal#COMPACTED} if {@code from} is below the compacted revision, else null
      * @param revisions those with at least one matching event
      * @param nextRevision where to go on; {@code to + 1} when all was read, but at most {@code revision() + 1}
+     * @param nextIsLarge the page ends because {@code nextRevision} is too large for any page
      */
-    public record HistoryPage(@Nullable Refusal refusal, List<RevisionEvents> revisions, long nextRevision) {
+    public record HistoryPage(
+            @Nullable Refusal refusal, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
         static HistoryPage compacted(long from) {
-            return new HistoryPage(Refusal.COMPACTED, List.of(), from);
+            return new HistoryPage(Refusal.COMPACTED, List.of(), from, false);
         }
+    }
+
+    /**
+     * Opens a reader for the events of one revision of any size. Does no I/O. The reader must be closed.
+     *
+     * @param atRevision not above {@link #revision}
+     * @param prevKv whether events get their {@code prev_kv}, unless that is compacted already (spec W-12)
+     */
+    public RevisionReader readRevision(long atRevision, KeyRange range, boolean prevKv) {
+        boolean withPrevious = prevKv && atRevision > compactedRevision;
+        var source = new RevisionReader.Source(backend, index, rows, openReads, this::compactedRevision);
+        return new RevisionReader(source, atRevision, range, withPrevious);
+    }
+
+    /** The encoded size of the pair that {@link #getAt} would read, 0 if there is none. Reads no row. */
+    public int sizeAt(ByteString key, long atRevision) {
+        var history = index.get(key.toByteArray());
+        int at = history == null ? -1 : history.find(atRevision);
+        return history == null || at < 0 ? 0 : history.rowBytes(at);
     }
 
     /** Accepts a compaction: reads below are refused from now on. Writer thread. Null if accepted (spec C-1). */

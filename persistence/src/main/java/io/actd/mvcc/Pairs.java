@@ -6,6 +6,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,6 +82,15 @@ final class Pairs {
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
                 .build()
                 .toByteArray();
+    }
+
+    /** The event that a row records, without {@code prev_kv} (spec W-11). */
+    static Event event(byte[] rowKey, KeyValue row) {
+        boolean deleted = RowKeys.isTombstone(rowKey);
+        return Event.newBuilder()
+                .setType(deleted ? Event.EventType.DELETE : Event.EventType.PUT)
+                .setKv(deleted ? deleted(row.getKey(), RowKeys.main(rowKey)) : row)
+                .build();
     }
 
     /** The pair of a DELETE event (spec W-11). */

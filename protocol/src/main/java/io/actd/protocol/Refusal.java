@@ -103,7 +103,14 @@ public enum Refusal {
 
     // watch cancel reasons
     WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
-    WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream");
+    WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),
+
+    // watches, only in actd
+    TOO_MANY_WATCHES(100, 8, "etcdserver: too many watches: the memory limit for watches is reached"),
+    WATCH_RESPONSE_TOO_LARGE(
+            101, 8, "etcdserver: the events of one revision exceed 2 GiB: create the watch with the fragment option"),
+    /** Clients retry this code, and resume their watches after the last complete revision. */
+    WATCH_INTERRUPTED(102, 14, "etcdserver: a compaction or a snapshot interrupted a large watch response");
 
     private static final Map<Integer, Refusal> BY_NUMBER =
             Stream.of(values()).collect(Collectors.toUnmodifiableMap(Refusal::number, refusal -> refusal));

@@ -91,8 +91,8 @@ public final class CallChain {
      * The answers to a stream of requests; every failure among them is an {@link RpcFailure}. Throws one if the call is
      * refused before it begins (spec O-3).
      */
-    public <Q extends Message, R extends Message> Source<R, NotUsed> serve(
-            Method.Streaming<Q, R> method, Source<Q, NotUsed> requests, Caller caller) {
+    public <Q extends Message> Source<StreamResponse, NotUsed> serve(
+            Method.Streaming<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var counters = method.counters();
         long mark = counters.started();
         metrics.clientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
@@ -109,7 +109,7 @@ public final class CallChain {
         return method.body()
                 .serve(counted, caller)
                 .via(ending.flow())
-                .via(new CallWatch<R>(counters, mark, caller, electionTimeout, member, audited));
+                .via(new CallWatch(counters, mark, caller, electionTimeout, member, audited));
     }
 
     /** Ends all streams and all calls that wait without limit (spec W-33). */

@@ -1,6 +1,5 @@
 package io.actd.api.call;
 
-import com.google.protobuf.Message;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.Reads;
 import io.actd.protocol.Refusal;
@@ -20,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * passed, when the answers come from a corrupt store, or when the client asked for a leader and three checks in a row found none
  * (spec W-29).
  */
-final class CallWatch<R extends Message> extends GraphStage<FlowShape<R, R>> {
+final class CallWatch extends GraphStage<FlowShape<StreamResponse, StreamResponse>> {
     static final int CHECKS_WITHOUT_LEADER = 3;
     private static final String LEADER = "leader";
     private static final String DEADLINE = "deadline";
 
-    private final Inlet<R> in = Inlet.create("CallWatch.in");
-    private final Outlet<R> out = Outlet.create("CallWatch.out");
-    private final FlowShape<R, R> shape = FlowShape.of(in, out);
+    private final Inlet<StreamResponse> in = Inlet.create("CallWatch.in");
+    private final Outlet<StreamResponse> out = Outlet.create("CallWatch.out");
+    private final FlowShape<StreamResponse, StreamResponse> shape = FlowShape.of(in, out);
     private final ApiMetrics.Rpc counters;
     private final long mark;
     private final Caller caller;
@@ -55,7 +54,7 @@ final class CallWatch<R extends Message> extends GraphStage<FlowShape<R, R>> {
     }
 
     @Override
-    public FlowShape<R, R> shape() {
+    public FlowShape<StreamResponse, StreamResponse> shape() {
         return shape;
     }
 
@@ -73,13 +72,14 @@ final class CallWatch<R extends Message> extends GraphStage<FlowShape<R, R>> {
             var handler = new AbstractInOutHandler() {
                 @Override
                 public void onPush() {
-                    R response = grab(in);
+                    var response = grab(in);
                     if (member.state().isCorrupt()) {
                         fail(new RpcFailure(Refusal.STORE_CORRUPT));
                         return;
                     }
-                    counters.sent(response.getSerializedSize());
-                    if (audited != null) audited.sent(response);
+                    counters.sent(response.sizeBytes());
+                    if (audited != null && response instanceof StreamResponse.Whole whole)
+                        audited.sent(whole.message());
                     push(out, response);
                 }
 

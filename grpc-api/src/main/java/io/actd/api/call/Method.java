@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.actd.api.metrics.ApiMetrics;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 
 /** An RPC: its name and messages, whether learners serve it, and the code that answers it. */
 public sealed interface Method {
@@ -33,15 +34,28 @@ public sealed interface Method {
             UnaryBody<Q> body)
             implements Method {}
 
-    /** Any number of answers, and of requests if the descriptor says so. */
-    record Streaming<Q extends Message, R extends Message>(
+    /**
+     * Any number of answers, and of requests if the descriptor says so.
+     *
+     * @param inParts whether responses may be {@link StreamResponse.InParts}
+     */
+    record Streaming<Q extends Message>(
             MethodDescriptor descriptor,
             Permission permission,
             boolean byLearners,
             ApiMetrics.Rpc counters,
             Parser<Q> requests,
-            StreamBody<Q, R> body)
-            implements Method {}
+            boolean inParts,
+            StreamBody<Q, StreamResponse> body)
+            implements Method {
+        /** The bytes of these responses on the wire. */
+        public Source<ByteString, NotUsed> encode(Source<StreamResponse, NotUsed> responses, StreamEncoding encoding) {
+            // flatMapConcat takes one response ahead of the client, and drops it if the call fails.
+            return inParts
+                    ? responses.flatMapConcat(response -> response.encode(encoding))
+                    : responses.map(response -> encoding.message(((StreamResponse.Whole) response).message()));
+        }
+    }
 
     /** May answer at once or later, on any thread; throwing answers too. */
     @FunctionalInterface

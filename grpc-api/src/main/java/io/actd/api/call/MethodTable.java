@@ -87,7 +87,20 @@ public final class MethodTable {
             boolean byLearners,
             Method.StreamBody<Q, R> body) {
         var known = known(service, method, requests);
-        put(new Method.Streaming<>(known, permission, byLearners, counters(known), requests, body));
+        Method.StreamBody<Q, StreamResponse> whole =
+                (in, caller) -> body.serve(in, caller).map(StreamResponse.Whole::new);
+        put(new Method.Streaming<>(known, permission, byLearners, counters(known), requests, false, whole));
+    }
+
+    /** As {@link #stream}, for a method whose responses may be sent in parts. No learner serves it. */
+    public <Q extends Message> void streamInParts(
+            String service,
+            String method,
+            Parser<Q> requests,
+            Permission permission,
+            Method.StreamBody<Q, StreamResponse> body) {
+        var known = known(service, method, requests);
+        put(new Method.Streaming<>(known, permission, false, counters(known), requests, true, body));
     }
 
     /** The methods of a service by name, null if there is no such service. */

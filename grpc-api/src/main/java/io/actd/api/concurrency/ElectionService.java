@@ -8,7 +8,7 @@ import io.actd.api.call.Caller;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.limit.OpenCallBudget;
-import io.actd.api.stream.WatchBridge;
+import io.actd.api.stream.WatchCalls;
 import io.actd.mvcc.KeyRange;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeResponse;
@@ -39,9 +39,11 @@ public final class ElectionService {
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
     private final Lines lines;
+    private final WatchCalls watches;
 
-    public ElectionService(Lines lines) {
+    public ElectionService(Lines lines, WatchCalls watches) {
         this.lines = lines;
+        this.watches = watches;
     }
 
     public void into(MethodTable table) {
@@ -140,34 +142,33 @@ public final class ElectionService {
     private Source<LeaderResponse, NotUsed> reign(Observer observer, RangeResponse first) {
         long from = first.getHeader().getRevision() + 1;
         if (first.getKvsCount() > 0) return reign(observer, response(first.getHeader(), first.getKvs(0)), from);
-        return events(Lines.all(observer.name()), from, observer.caller())
-                .filter(event -> event.second().getType() == Event.EventType.PUT)
-                .take(1)
-                .flatMapConcat(event -> {
-                    var kv = event.second().getKv();
-                    var header = event.first().toBuilder().setRevision(kv.getModRevision());
-                    return reign(observer, response(header.build(), kv), kv.getModRevision() + 1);
-                });
+        var puts = watch(Lines.all(observer.name()), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
+        return events(puts, observer.caller()).take(1).flatMapConcat(event -> {
+            var kv = event.second().getKv();
+            var header = event.first().toBuilder().setRevision(kv.getModRevision());
+            return reign(observer, response(header.build(), kv), kv.getModRevision() + 1);
+        });
     }
 
     private Source<LeaderResponse, NotUsed> reign(Observer observer, LeaderResponse first, long from) {
         observer.hold(first.getSerializedSize());
         var key = KeyRange.of(first.getKv().getKey(), ByteString.EMPTY);
         return Source.single(first)
-                .concatLazy(events(key, from, observer.caller())
+                .concatLazy(events(watch(key, from), observer.caller())
                         .takeWhile(event -> event.second().getType() == Event.EventType.PUT)
                         .map(event -> response(event.first(), event.second().getKv())));
     }
 
-    /** The events of a range from a revision on. Ends if that revision is compacted. */
-    private Source<Pair<ResponseHeader, Event>, NotUsed> events(KeyRange range, long from, Caller caller) {
-        var create = WatchCreateRequest.newBuilder()
+    private static WatchCreateRequest.Builder watch(KeyRange range, long from) {
+        return WatchCreateRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setStartRevision(from);
-        return Source.single(WatchRequest.newBuilder().setCreateRequest(create).build())
-                .via(new WatchBridge(
-                        lines.watches().watchHub(), check -> lines.access().refusal(caller, check)))
+    }
+
+    /** The events of a watch. Ends if its revision is compacted, and fails if it is rejected. */
+    private Source<Pair<ResponseHeader, Event>, NotUsed> events(WatchCreateRequest.Builder create, Caller caller) {
+        return watches.watch(WatchRequest.newBuilder().setCreateRequest(create).build(), caller)
                 .takeWhile(response -> {
                     if (Lines.isRejected(response)) throw Lines.failure(response.getCancelReason());
                     return !response.getCanceled();

@@ -79,10 +79,6 @@ public final class Lines {
         return watches;
     }
 
-    Access access() {
-        return access;
-    }
-
     OpenCallBudget budget() {
         return budget;
     }

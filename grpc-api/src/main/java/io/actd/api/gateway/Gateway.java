@@ -25,6 +25,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -96,7 +97,7 @@ public final class Gateway {
             var headers = JsonHeaders.of(request, new Metadata());
             return switch (method) {
                 case Method.Unary<?> unary -> unary(unary, request, headers);
-                case Method.Streaming<?, ?> streaming -> streams.serve(streaming, request, headers);
+                case Method.Streaming<?> streaming -> streams.serve(streaming, request, headers);
             };
         } catch (RpcFailure failure) {
             request.discardEntityBytes(materializer);
@@ -150,10 +151,10 @@ public final class Gateway {
     }
 
     /** A web socket serves only streams: any other call would be answered after its client has gone. */
-    private Source<ByteString, ?> answers(Method method, Source<ByteString, ?> frames, Caller caller) {
+    private Source<TextMessage, ?> answers(Method method, Source<ByteString, ?> frames, Caller caller) {
         return switch (method) {
             case Method.Unary<?> unary -> Source.never();
-            case Method.Streaming<?, ?> streaming -> streams.answers(streaming, frames, caller);
+            case Method.Streaming<?> streaming -> streams.answers(streaming, frames, caller);
         };
     }
 }

@@ -5,6 +5,7 @@ import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
 import io.actd.api.call.Method;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamResponse;
 import io.actd.api.limit.WaitingCalls;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RemoteAddresses;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.KillSwitches;
@@ -23,8 +25,8 @@ import org.apache.pekko.util.ByteString;
 
 /** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
 record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
-    <Q extends Message, R extends Message> CompletionStage<HttpResponse> serve(
-            Method.Streaming<Q, R> method, HttpRequest request, JsonHeaders headers) {
+    <Q extends Message> CompletionStage<HttpResponse> serve(
+            Method.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
             // Over HTTP/1 pekko-http ends a connection whose request is answered before its end.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
@@ -39,9 +41,10 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
                         failure -> JsonResponses.failed(RpcFailure.of(failure).status(), headers.trailers()));
     }
 
-    private <Q extends Message, R extends Message> CompletionStage<HttpResponse> lines(
-            Method.Streaming<Q, R> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
-        return begin(results(method, messages, headers.caller()), request).handle((begun, failure) -> {
+    private <Q extends Message> CompletionStage<HttpResponse> lines(
+            Method.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
+        var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
+        return begin(lines, request).handle((begun, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcFailure.of(failure).status());
             if (begun.first().isEmpty()) return JsonResponses.nothing();
@@ -49,11 +52,10 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
         });
     }
 
-    private <Q extends Message, R extends Message> Source<ByteString, NotUsed> results(
-            Method.Streaming<Q, R> method, Source<Q, NotUsed> messages, Caller caller) {
+    private <Q extends Message> Source<StreamResponse, NotUsed> results(
+            Method.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
         try {
-            return chain.serve(method, messages, caller)
-                    .map(message -> ByteString.fromArrayUnsafe(JsonWriter.result(message)));
+            return chain.serve(method, messages, caller);
         } catch (RpcFailure failure) {
             return Source.failed(failure);
         }
@@ -62,9 +64,13 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
     /** Adds the error of a failed stream as the last line. */
     private static Source<ByteString, NotUsed> withError(Source<ByteString, NotUsed> lines) {
         return lines.recover(new PFBuilder<Throwable, ByteString>()
-                .matchAny(failure -> ByteString.fromArrayUnsafe(
-                        JsonWriter.error(RpcFailure.of(failure).status())))
+                .matchAny(JsonStreams::error)
                 .build());
+    }
+
+    private static ByteString error(Throwable failure) {
+        return ByteString.fromArrayUnsafe(
+                JsonWriter.error(RpcFailure.of(failure).status()));
     }
 
     /**
@@ -83,10 +89,25 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
     }
 
     /** The answers to a web socket, each in a message of its own. */
-    <Q extends Message, R extends Message> Source<ByteString, NotUsed> answers(
-            Method.Streaming<Q, R> method, Source<ByteString, ?> frames, Caller caller) {
+    <Q extends Message> Source<TextMessage, NotUsed> answers(
+            Method.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.requests());
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
-        return withError(results(method, wanted, caller));
+        return results(method, wanted, caller)
+                .map(JsonStreams::text)
+                .recover(new PFBuilder<Throwable, TextMessage>()
+                        .matchAny(failure -> TextMessage.create(text(error(failure))))
+                        .build());
+    }
+
+    private static TextMessage text(StreamResponse response) {
+        // Only watch responses with events come in parts. They are ASCII, so no part ends within a character.
+        return response instanceof StreamResponse.Whole whole
+                ? TextMessage.create(text(JsonLines.INSTANCE.message(whole.message())))
+                : TextMessage.create(response.encode(JsonLines.INSTANCE).map(JsonStreams::text));
+    }
+
+    private static String text(ByteString line) {
+        return line.utf8String().stripTrailing();
     }
 }

@@ -22,11 +22,11 @@ final class WebSocket {
 
     private WebSocket() {}
 
-    /** @param answers lines for what comes in */
+    /** @param answers messages for what comes in */
     static HttpResponse open(
             WebSocketUpgrade socket,
             HttpRequest request,
-            BiFunction<Source<ByteString, ?>, Caller, Source<ByteString, ?>> answers) {
+            BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> answers) {
         var protocols = new ArrayList<String>();
         socket.getRequestedProtocols().forEach(protocols::add);
         var metadata = new Metadata();
@@ -43,7 +43,7 @@ final class WebSocket {
 
     /** Ends when the client closes, even if answers are left. */
     private static Flow<Message, Message, NotUsed> flow(
-            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<ByteString, ?>> answers) {
+            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> answers) {
         return Flow.lazyFlow(() -> {
                     var open = KillSwitches.shared("web-socket");
                     return Flow.of(Message.class)
@@ -54,8 +54,7 @@ final class WebSocket {
                             .flatMapConcat(WebSocket::bytes)
                             .prefixAndTail(0)
                             .flatMapConcat(frames -> answers.apply(frames.second(), caller))
-                            .<Message>map(
-                                    line -> TextMessage.create(line.utf8String().stripTrailing()))
+                            .<Message>map(text -> text)
                             .via(open.flow());
                 })
                 .mapMaterializedValue(none -> NotUsed.getInstance());

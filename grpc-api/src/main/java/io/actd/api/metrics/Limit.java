@@ -17,7 +17,9 @@ public enum Limit {
     /** Memory of lock and election waiters, Observe streams and LeaseKeepAlive streams. */
     OPEN_CALLS("rejected a call: lock waiters, election observers and keep-alive streams use too much memory"),
     /** Bytes that wait in all connections together. */
-    MEMORY("a call was ended: too many bytes wait in the connections");
+    MEMORY("a call was ended: too many bytes wait in the connections"),
+    /** Memory for watches and watch streams. */
+    WATCHES("a watch was refused: its connection or all connections together have too many");
 
     private final String message;
 

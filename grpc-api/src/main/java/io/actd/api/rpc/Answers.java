@@ -1,6 +1,5 @@
 package io.actd.api.rpc;
 
-import com.google.protobuf.Message;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +36,7 @@ public final class Answers {
         return OK.withEntity(HttpEntities.create(GRPC, frame));
     }
 
-    /** One DATA frame for each answer, never compressed (spec LM-2), then how the stream ended. */
-    static HttpResponse stream(Source<? extends Message, NotUsed> responses) {
-        return parts(responses.map(response -> new HttpEntity.Chunk(Frames.encode(response), "")));
-    }
-
-    /** One message in parts. */
+    /** Frames, or parts of frames. */
     static HttpResponse message(Source<ByteString, NotUsed> parts) {
         return parts(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")));
     }

@@ -3,12 +3,17 @@ package io.actd.api.rpc;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamEncoding;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.util.ByteString;
@@ -26,6 +31,36 @@ public final class Frames {
      * where one more message is wrapped around it.
      */
     private static final int RECURSION_LIMIT = 999;
+
+    /** One frame for each message, never compressed (spec LM-2). The encodings of two messages in a row are that of their merge. */
+    static final StreamEncoding STREAM = new StreamEncoding() {
+        @Override
+        public ByteString message(Message message) {
+            return encode(message);
+        }
+
+        @Override
+        public ByteString begin(WatchResponse head, int sizeBytes) {
+            byte[] frame = encode(head).toArray();
+            setLength(frame, sizeBytes);
+            return ByteString.fromArrayUnsafe(frame);
+        }
+
+        @Override
+        public byte[] events(List<Event> events) {
+            return WatchResponse.newBuilder().addAllEvents(events).build().toByteArray();
+        }
+
+        @Override
+        public ByteString separator() {
+            return ByteString.emptyByteString();
+        }
+
+        @Override
+        public ByteString end() {
+            return ByteString.emptyByteString();
+        }
+    };
 
     private Frames() {}
 

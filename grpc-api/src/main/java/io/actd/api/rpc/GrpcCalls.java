@@ -131,7 +131,7 @@ public final class GrpcCalls {
         return switch (service.get(methodName)) {
             case null -> unknown(request, "unknown method " + methodName + " for service " + serviceName);
             case Method.Unary<?> unary -> answer(unary, request);
-            case Method.Streaming<?, ?> streaming -> stream(streaming, request);
+            case Method.Streaming<?> streaming -> stream(streaming, request);
         };
     }
 
@@ -172,14 +172,14 @@ public final class GrpcCalls {
         }
     }
 
-    private <Q extends Message, R extends Message> CompletionStage<HttpResponse> stream(
-            Method.Streaming<Q, R> method, HttpRequest request) {
+    private <Q extends Message> CompletionStage<HttpResponse> stream(Method.Streaming<Q> method, HttpRequest request) {
         try {
             var headers = GrpcHeaders.of(request);
             long maxMessages = method.descriptor().isClientStreaming() ? Long.MAX_VALUE : 1;
             var messages = frames(request, headers.encoding(), maxMessages)
                     .map(frame -> Frames.parseSingle(frame, method.requests(), GrpcHeaders.IDENTITY, maxBytes));
-            return CompletableFuture.completedFuture(Answers.stream(chain.serve(method, messages, headers.caller())));
+            var responses = chain.serve(method, messages, headers.caller());
+            return CompletableFuture.completedFuture(Answers.message(method.encode(responses, Frames.STREAM)));
         } catch (RpcFailure failure) {
             discard(request);
             return CompletableFuture.completedFuture(Answers.failed(failure.status()));

@@ -22,13 +22,11 @@ import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.SnapshotRequest;
 import io.actd.protocol.api.SnapshotResponse;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
 import io.actd.protocol.health.HealthCheckResponse.ServingStatus;
 import io.actd.state.AuthChecks;
 import io.actd.state.RequestChecks;
-import io.actd.watch.Watches;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,13 +39,18 @@ import org.jspecify.annotations.Nullable;
 public final class Streams {
     private final Reads member;
     private final Leases leases;
-    private final Watches watches;
+    private final WatchCalls watches;
     private final Access access;
     private final OpenCallBudget budget;
     private final int maxRequestBytes;
 
     public Streams(
-            Reads member, Leases leases, Watches watches, Access access, OpenCallBudget budget, int maxRequestBytes) {
+            Reads member,
+            Leases leases,
+            WatchCalls watches,
+            Access access,
+            OpenCallBudget budget,
+            int maxRequestBytes) {
         this.member = member;
         this.leases = leases;
         this.watches = watches;
@@ -57,18 +60,13 @@ public final class Streams {
     }
 
     public void into(MethodTable table) {
-        table.stream("etcdserverpb.Watch", "Watch", WatchRequest.parser(), CHECKED_LATER, this::watch);
+        table.streamInParts("etcdserverpb.Watch", "Watch", WatchRequest.parser(), CHECKED_LATER, watches::serve);
         table.stream(
                 "etcdserverpb.Lease", "LeaseKeepAlive", LeaseKeepAliveRequest.parser(), CHECKED_LATER, this::keepAlive);
         table.answers("etcdserverpb.KV", "RangeStream", RangeRequest.parser(), CHECKED_LATER, this::rangeStream);
         table.answers("grpc.health.v1.Health", "Watch", HealthCheckRequest.parser(), ANYBODY, Streams::watchHealth);
         table.answers(
                 "etcdserverpb.Maintenance", "Snapshot", SnapshotRequest.parser(), CHECKED_LATER, true, this::snapshot);
-    }
-
-    private Source<WatchResponse, NotUsed> watch(Source<WatchRequest, NotUsed> in, Caller caller) {
-        var known = in.mapAsync(1, request -> onceKnown(caller, request));
-        return known.via(new WatchBridge(watches.watchHub(), check -> access.refusal(caller, check)));
     }
 
     /** The request, as soon as this member knows the caller. */

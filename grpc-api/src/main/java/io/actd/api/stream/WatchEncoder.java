@@ -1,0 +1,135 @@
+package io.actd.api.stream;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamEncoding;
+import io.actd.api.call.StreamResponse;
+import io.actd.environment.engine.BackendClosed;
+import io.actd.mvcc.ReadOvertaken;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.watch.StoredResponse;
+import java.lang.ref.SoftReference;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands large watch responses to their connections in parts of {@link #PART_BYTES}. Thread-safe.
+ *
+ * <p>A client that stops reading a {@link StoredResponse} holds one part, even in the middle of a large value: the encoded event
+ * is only softly reachable, and is read again if the garbage collector has taken it. Streams that send the same event at the same
+ * time share its encoding.
+ */
+final class WatchEncoder {
+    private static final int PART_BYTES = 16 << 10;
+
+    private record EventId(StreamEncoding encoding, long revision, int sub, boolean hasPrevKv) {}
+
+    private final Cache<EventId, byte[]> largeEvents =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+    private final Executor reads;
+
+    /** @param reads runs the reads of the store */
+    WatchEncoder(Executor reads) {
+        this.reads = reads;
+    }
+
+    static StreamResponse of(WatchResponse response) {
+        int size = response.getSerializedSize();
+        if (size <= PART_BYTES) return new StreamResponse.Whole(response);
+        return new StreamResponse.InParts(size, encoding -> parts(encoding.message(response)));
+    }
+
+    /** Copies, because a view that waits in the connection would keep all bytes alive after their memory was freed. */
+    private static Source<ByteString, NotUsed> parts(ByteString bytes) {
+        return Source.unfold(
+                bytes,
+                rest -> rest.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(Pair.create(
+                                rest.drop(PART_BYTES), rest.take(PART_BYTES).compact())));
+    }
+
+    StreamResponse of(StoredResponse response) {
+        int size = Math.toIntExact(response.sizeBytes());
+        return new StreamResponse.InParts(
+                size,
+                encoding -> Source.unfoldAsync(
+                        new Cursor(response, encoding, encoding.begin(response.head(), size)),
+                        cursor -> CompletableFuture.supplyAsync(
+                                () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
+                                reads)));
+    }
+
+    /** How far one response is sent. One thread at a time. */
+    private final class Cursor {
+        private final StoredResponse response;
+        private final StreamEncoding encoding;
+        /** What goes before the next slice. */
+        private ByteString prefix;
+
+        private int position;
+        private int nextPosition;
+        /** The encoding of the slice at {@link #position}, and how much of it is sent. */
+        private SoftReference<byte[]> encoded = new SoftReference<>(null);
+
+        private int offset;
+
+        Cursor(StoredResponse response, StreamEncoding encoding, ByteString begin) {
+            this.response = response;
+            this.encoding = encoding;
+            this.prefix = begin;
+            this.position = response.start();
+        }
+
+        /** The next part; null at the end. Blocking I/O. */
+        @Nullable
+        ByteString next() {
+            byte[] bytes = encoded.get();
+            while (bytes == null && position != StoredResponse.END) bytes = read();
+            if (bytes == null) return null;
+            int length = Math.min(PART_BYTES, bytes.length - offset);
+            var part = ByteString.fromArray(bytes, offset, length);
+            if (offset == 0) part = prefix.concat(part);
+            offset += length;
+            if (offset < bytes.length) return part;
+            prefix = encoding.separator();
+            position = nextPosition;
+            offset = 0;
+            encoded.clear();
+            return position == StoredResponse.END ? part.concat(encoding.end()) : part;
+        }
+
+        /** Null if the slice has no event: then it is skipped. The last slice always has one. */
+        private byte @Nullable [] read() {
+            StoredResponse.Slice slice;
+            try {
+                slice = response.read(position, PART_BYTES);
+            } catch (ReadOvertaken | BackendClosed e) {
+                throw new RpcFailure(Refusal.WATCH_INTERRUPTED);
+            }
+            nextPosition = slice.next();
+            if (slice.events().isEmpty()) {
+                position = nextPosition;
+                return null;
+            }
+            byte[] bytes = encode(slice);
+            encoded = new SoftReference<>(bytes);
+            return bytes;
+        }
+
+        private byte[] encode(StoredResponse.Slice slice) {
+            var first = slice.events().getFirst();
+            if (first.getSerializedSize() <= PART_BYTES) return encoding.events(slice.events());
+            var id = new EventId(encoding, first.getKv().getModRevision(), slice.sub(), first.hasPrevKv());
+            return largeEvents.get(id, same -> encoding.events(slice.events()));
+        }
+    }
+}
