@@ -5,6 +5,7 @@ import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.ClusterQuestion;
 import io.actd.join.JoinMessage.Described;
 import io.actd.join.JoinMessage.NotReady;
+import io.actd.join.JoinMessage.Starting;
 import io.actd.member.MemberApi;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
@@ -38,11 +39,16 @@ public final class ClusterDirectory {
             Supplier<ClusterAnswer> founder,
             Supplier<@Nullable MemberApi> opened,
             Supplier<@Nullable MemberApi> ready) {
-        return Behaviors.receiveMessage(question -> {
+        return Behaviors.receive((context, question) -> {
             var member = opened.get();
             var answer = member == null
                     ? founder.get()
-                    : answer(member, ready.get(), question.about(), question.replacement());
+                    : answer(
+                            member,
+                            ready.get(),
+                            question.about(),
+                            question.replacement(),
+                            context.getSystem().uptime());
             question.replyTo().tell(answer);
             if (member != null && question.replacement() != 0)
                 giveSeat(member, question.about(), question.replacement());
@@ -57,11 +63,14 @@ public final class ClusterDirectory {
      * @param ready the same member, null until it serves clients
      * @param about id of the member the question is about, 0 if unknown
      * @param replacement the disk that is to take its place, 0 for none
+     * @param uptimeSeconds how long this member has been running
      */
     public static ClusterAnswer answer(
-            @Nullable MemberApi opened, @Nullable MemberApi ready, long about, long replacement) {
-        var member = ready == null && opened != null && needsOthers(opened) ? opened : ready;
-        if (member == null) return NotReady.INSTANCE;
+            @Nullable MemberApi opened, @Nullable MemberApi ready, long about, long replacement, long uptimeSeconds) {
+        if (opened == null) return NotReady.INSTANCE;
+        var member = ready == null && needsOthers(opened) ? opened : ready;
+        if (member == null)
+            return new Starting(opened.clusterId(), opened.disk().history());
         var table = member.state().members();
         var version = table.version();
         var history = member.disk().history();
@@ -71,7 +80,12 @@ public final class ClusterDirectory {
                 table.all(),
                 history,
                 disks(history.founders(), table.disks()));
-        return new Described(cluster, table.wasRemoved(about), table.wasRemoved(replacement));
+        return new Described(
+                cluster,
+                table.wasRemoved(about),
+                table.wasRemoved(replacement),
+                member.status().hasLeader(),
+                uptimeSeconds);
     }
 
     private static Map<Long, Long> disks(Map<Long, Long> founders, Map<Long, Long> later) {

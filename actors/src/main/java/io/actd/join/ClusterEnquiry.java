@@ -2,10 +2,10 @@ package io.actd.join;
 
 import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.ClusterQuestion;
-import io.actd.join.JoinMessage.NotReady;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -23,8 +23,7 @@ public final class ClusterEnquiry {
     }
 
     /**
-     * Asks until there is an answer. If none comes in time the result is {@link NotReady}, for the member may only be
-     * starting.
+     * Asks until there is an answer. If none comes in time, the result fails with a {@link TimeoutException}.
      *
      * @param host as the member itself advertises it
      * @param about id of the member the question is about, 0 if unknown
@@ -56,7 +55,7 @@ public final class ClusterEnquiry {
             CompletableFuture<ClusterAnswer> answer) {
         if (answer.isDone()) return;
         if (left.isNegative() || left.isZero()) {
-            answer.complete(NotReady.INSTANCE);
+            answer.completeExceptionally(new TimeoutException());
             return;
         }
         askOnce(directory, about, replacement, left).thenAccept(answer::complete);
@@ -68,10 +67,6 @@ public final class ClusterEnquiry {
     private CompletionStage<ClusterAnswer> askOnce(
             ActorRef<ClusterQuestion> directory, long about, long replacement, Duration timeout) {
         return AskPattern.<ClusterQuestion, ClusterAnswer>ask(
-                        directory,
-                        replyTo -> new ClusterQuestion(about, replacement, replyTo),
-                        timeout,
-                        system.scheduler())
-                .exceptionally(unanswered -> NotReady.INSTANCE);
+                directory, replyTo -> new ClusterQuestion(about, replacement, replyTo), timeout, system.scheduler());
     }
 }

@@ -1,5 +1,6 @@
 package io.actd.join;
 
+import io.actd.identity.History;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -21,10 +22,13 @@ public sealed interface JoinMessage {
     /** The answer to a {@link ClusterQuestion}. */
     sealed interface ClusterAnswer extends JoinMessage {}
 
-    /** The member asked is not ready yet; ask again. */
+    /** The member asked has nothing to tell yet; ask again. */
     enum NotReady implements ClusterAnswer {
         INSTANCE
     }
+
+    /** The member asked has a log of this history, but can not describe its cluster yet; ask again. */
+    record Starting(long clusterId, History history) implements ClusterAnswer {}
 
     /**
      * The member asked has no log either, and waits for the others to found a cluster.
@@ -40,8 +44,12 @@ public sealed interface JoinMessage {
     /**
      * @param removed whether the member asked about was removed from this cluster, for ever (spec M-8)
      * @param replacementRemoved whether the disk that is to take its place belonged to a removed member, so that it can not
+     * @param hasLeader whether the member asked knows a leader; false if its version does not tell
+     * @param uptimeSeconds how long the member asked has been running; 0 if its version does not tell
      */
-    record Described(RunningCluster cluster, boolean removed, boolean replacementRemoved) implements ClusterAnswer {
+    record Described(
+            RunningCluster cluster, boolean removed, boolean replacementRemoved, boolean hasLeader, long uptimeSeconds)
+            implements ClusterAnswer {
         /** True if the member asked about was removed, and another one has its peer URLs. */
         public boolean isReplaced(Collection<String> peerUrls) {
             var urls = Set.copyOf(peerUrls);

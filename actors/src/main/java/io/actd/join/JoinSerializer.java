@@ -7,6 +7,7 @@ import io.actd.join.JoinMessage.ClusterQuestion;
 import io.actd.join.JoinMessage.Described;
 import io.actd.join.JoinMessage.Founder;
 import io.actd.join.JoinMessage.NotReady;
+import io.actd.join.JoinMessage.Starting;
 import io.actd.protocol.join.ClusterAnswer;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
@@ -51,6 +52,11 @@ public final class JoinSerializer extends SerializerWithStringManifest {
                         .setReplyTo(resolver().toSerializationFormat(question.replyTo()))
                         .build());
             case NotReady notReady -> checked(ClusterAnswer.getDefaultInstance());
+            case Starting starting ->
+                checked(ClusterAnswer.newBuilder()
+                        .setClusterId(starting.clusterId())
+                        .setHistory(history(starting.history()))
+                        .build());
             case Founder founder ->
                 checked(ClusterAnswer.newBuilder()
                         .setFounder(io.actd.protocol.join.Founder.newBuilder()
@@ -68,6 +74,8 @@ public final class JoinSerializer extends SerializerWithStringManifest {
                         .setRemoved(described.removed())
                         .setReplacementRemoved(described.replacementRemoved())
                         .setHistory(history(described.cluster().history()))
+                        .setHasLeader(described.hasLeader())
+                        .setUptimeSeconds(described.uptimeSeconds())
                         .putAllDisks(described.cluster().disks())
                         .build());
         };
@@ -98,15 +106,22 @@ public final class JoinSerializer extends SerializerWithStringManifest {
             return new Founder(
                     founder.getClusterId(), founder.getMemberId(), founder.getDisk(), founder.getProposalMap());
         }
-        if (!answer.getReady()) return NotReady.INSTANCE;
-        var history = answer.getHistory();
+        var told = answer.getHistory();
+        var history = new History(told.getId(), told.getSince(), told.getFoundersMap());
+        if (!answer.getReady())
+            return answer.hasHistory() ? new Starting(answer.getClusterId(), history) : NotReady.INSTANCE;
         var cluster = new RunningCluster(
                 answer.getClusterId(),
                 answer.getClusterVersion(),
                 answer.getMembersList(),
-                new History(history.getId(), history.getSince(), history.getFoundersMap()),
+                history,
                 answer.getDisksMap());
-        return new Described(cluster, answer.getRemoved(), answer.getReplacementRemoved());
+        return new Described(
+                cluster,
+                answer.getRemoved(),
+                answer.getReplacementRemoved(),
+                answer.getHasLeader(),
+                answer.getUptimeSeconds());
     }
 
     private static io.actd.protocol.join.History history(History history) {

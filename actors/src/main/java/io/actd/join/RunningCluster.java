@@ -37,6 +37,11 @@ public record RunningCluster(long id, String version, List<Member> members, Hist
         this(id, version, members, History.UNKNOWN, Map.of());
     }
 
+    /** The id of its history, which is the cluster id if the describing member does not tell it. */
+    public long historyId() {
+        return history.id() == 0 ? id : history.id();
+    }
+
     /** Relates a disk to a member. A member with client URLs has served clients, so a new disk is not its first one. */
     public Standing standing(Member member, long disk) {
         var known = disks.get(member.getID());

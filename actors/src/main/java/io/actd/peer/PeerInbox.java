@@ -1,6 +1,8 @@
 package io.actd.peer;
 
 import io.actd.environment.Clock;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,21 +19,33 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class PeerInbox extends AbstractMatchingBehavior<Packet> {
     private final PeerIdentity self;
     private final PeerListener listener;
+    private final Consumer<List<String>> onOtherHistory;
     private final PeerMetrics metrics;
     private final Complaints complaints;
     private final Assembly assembly = new Assembly();
 
     private PeerInbox(
-            ActorContext<Packet> context, PeerIdentity self, PeerListener listener, PeerMetrics metrics, Clock clock) {
+            ActorContext<Packet> context,
+            PeerIdentity self,
+            PeerListener listener,
+            Consumer<List<String>> onOtherHistory,
+            PeerMetrics metrics,
+            Clock clock) {
         super(context);
         this.self = self;
         this.listener = listener;
+        this.onOtherHistory = onOtherHistory;
         this.metrics = metrics;
         this.complaints = new Complaints(context.getLog(), clock);
     }
 
-    static Behavior<Packet> create(PeerIdentity self, PeerListener listener, PeerMetrics metrics, Clock clock) {
-        return Behaviors.setup(context -> new PeerInbox(context, self, listener, metrics, clock));
+    static Behavior<Packet> create(
+            PeerIdentity self,
+            PeerListener listener,
+            Consumer<List<String>> onOtherHistory,
+            PeerMetrics metrics,
+            Clock clock) {
+        return Behaviors.setup(context -> new PeerInbox(context, self, listener, onOtherHistory, metrics, clock));
     }
 
     @Override
@@ -46,6 +60,9 @@ final class PeerInbox extends AbstractMatchingBehavior<Packet> {
 
     private void onLetter(Packet.Letter letter) {
         var message = letter.message();
+        if (letter.clusterId() != self.clusterId() && message instanceof PeerMessage.Alive alive) {
+            onOtherHistory.accept(alive.peerUrls());
+        }
         if (!accepts(letter.clusterId(), message.from(), message.to())) return;
         metrics.received(message.from(), letter.bytes());
         listener.received(message);

@@ -3,6 +3,8 @@ package io.actd.peer;
 import io.actd.environment.Environment;
 import io.actd.environment.Memory.Holder;
 import io.actd.supervision.Supervised;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -19,10 +21,16 @@ public final class TcpNetwork implements PeerNetwork {
 
     private final PeerMetrics metrics;
     private final Environment environment;
+    private final Consumer<List<String>> onOtherHistory;
     private volatile ClusterSight sight = ClusterSight.NONE;
     private volatile @Nullable ActorRef<Packet> inbox;
 
-    public TcpNetwork(PeerMetrics metrics, Environment environment) {
+    /**
+     * @param onOtherHistory gets the peer URLs of each sender whose messages are dropped because they belong to another history,
+     *     about twice per election timeout; called on any thread, must not block
+     */
+    public TcpNetwork(PeerMetrics metrics, Environment environment, Consumer<List<String>> onOtherHistory) {
+        this.onOtherHistory = onOtherHistory;
         this.metrics = metrics;
         this.environment = environment;
     }
@@ -41,8 +49,8 @@ public final class TcpNetwork implements PeerNetwork {
         if (!path.equals("/user")) throw new IllegalArgumentException("peers look below /user, not " + path);
         var system = guardian.getSystem();
         var clock = environment.clock();
-        inbox = resumed(guardian, PeerInbox.create(self, listener, metrics, clock), PEERS);
-        resumed(guardian, PeerInbox.create(self, listener, metrics, clock), SNAPSHOTS);
+        inbox = resumed(guardian, PeerInbox.create(self, listener, onOtherHistory, metrics, clock), PEERS);
+        resumed(guardian, PeerInbox.create(self, listener, onOtherHistory, metrics, clock), SNAPSHOTS);
         resumed(guardian, LossWatch.create(listener, metrics, clock), "loss-watch");
         var clusterView =
                 resumed(guardian, ClusterView.create(seen -> sight = seen, listener, metrics), "cluster-view");

@@ -106,7 +106,7 @@ final class TestMember {
     TestMember(MemberConfig config, Config systemConfig) {
         this.id = config.self().getID();
         this.config = config;
-        this.network = new TcpNetwork(work, environment());
+        this.network = new TcpNetwork(work, environment(), urls -> {});
         this.systemConfig = systemConfig;
     }
 
@@ -156,7 +156,7 @@ final class TestMember {
 
     /** The members it names when another process asks. */
     ClusterAnswer describe() {
-        return ClusterDirectory.answer(opened.getNow(null), isReady() ? api() : null, 0, 0);
+        return ClusterDirectory.answer(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
     }
 
     /** True if its process runs and was not refused by the cluster. */

@@ -1,15 +1,18 @@
 package io.actd.join;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.ClusterQuestion;
 import io.actd.join.JoinMessage.NotReady;
 import io.actd.peer.PeerConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
@@ -61,12 +64,12 @@ class ClusterEnquiryTest {
     }
 
     @Test
-    void nobodyAnswers_isNotReady() throws Exception {
+    void nobodyAnswers_timesOut() {
         var address = Cluster.get(asked.system()).selfMember().address();
-        ClusterAnswer answer = new ClusterEnquiry(asking.system())
+        var answer = new ClusterEnquiry(asking.system())
                 .ask(address.getHost().get(), (int) address.getPort().get(), 7, Duration.ofMillis(250))
-                .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS);
-        assertEquals(NotReady.INSTANCE, answer);
+                .toCompletableFuture();
+        var failure = assertThrows(ExecutionException.class, () -> answer.get(30, TimeUnit.SECONDS));
+        assertInstanceOf(TimeoutException.class, failure.getCause());
     }
 }

@@ -61,10 +61,12 @@ class JoinSerializerTest {
                 .addClientURLs("http://127.0.0.1:2379")
                 .setIsLearner(true)
                 .build();
-        arrives(new Described(new RunningCluster(-7, "3.6.0", List.of(member)), true, false));
-        arrives(new Described(new RunningCluster(7, "", List.of()), false, true));
+        arrives(new Described(new RunningCluster(-7, "3.6.0", List.of(member)), true, false, true, 60));
+        arrives(new Described(new RunningCluster(7, "", List.of()), false, true, false, 0));
         var history = new History(-1, 5, Map.of(-1L, -2L));
-        arrives(new Described(new RunningCluster(7, "", List.of(member), history, Map.of(-1L, 9L)), false, false));
+        arrives(new Described(
+                new RunningCluster(7, "", List.of(member), history, Map.of(-1L, 9L)), false, false, false, 0));
+        arrives(new JoinMessage.Starting(-7, history));
         arrives(new Founder(-7, -1, -2, Map.of(-1L, -2L, 3L, 4L)));
         arrives(new Founder(7, 1, 2, Map.of()));
         arrives(NotReady.INSTANCE);

@@ -95,7 +95,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
             boolean late,
             @Nullable SSLEngineProvider tls) {
         self = new PeerIdentity(clusterId, memberId);
-        network = new TcpNetwork(this, environment);
+        network = new TcpNetwork(this, environment, urls -> {});
         var opened = new CompletableFuture<PeerTransport>();
         var config = ConfigFactory.parseString(settings)
                 .withFallback(ConfigFactory.parseString(HASTE))

@@ -274,9 +274,6 @@ class ClusterIT {
         String without =
                 three.replace(down.config().name() + "=" + down.config().peerUrl(), "x=" + free.peerUrl());
         refused(free.in(without, "x", "--initial-cluster-state", "existing"), "no match found for existing member");
-        refused(
-                free.in("x=" + free.peerUrl() + ",y=http://127.0.0.1:1", "x", "--initial-cluster-state", "existing"),
-                "cannot fetch cluster info from peer urls");
         refused(free.in(three, "m9"), "couldn't find local name \\\"m9\\\" in the initial cluster configuration");
         refused(free.in("m1=http://127.0.0.1:1,m2=http://127.0.0.1:1", "m1"), "has duplicate url");
         down.kill9();

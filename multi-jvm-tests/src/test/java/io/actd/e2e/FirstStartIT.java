@@ -118,6 +118,20 @@ class FirstStartIT {
         }
     }
 
+    @Tag("soak")
+    @Test
+    void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
+        ServerProcess first = servers.start();
+        ServerConfig config = servers.configure(Target.underTest());
+        addLearner(first, config.peerUrl());
+        first.pause();
+        String cluster = "default=" + first.config().peerUrl() + ",m=" + config.peerUrl();
+        ServerProcess joining = servers.launch(config.in(cluster, "m", "--initial-cluster-state", "existing"));
+        joining.log().await(first.config().peerUrl() + ": connected, but no response within", TIMEOUT);
+        first.resume();
+        joining.awaitReady();
+    }
+
     /** Measures the second start, because the first must still read the program from the disk. */
     private long lengthOfAStart() {
         servers.start();

@@ -3,13 +3,11 @@ package io.actd.identity;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
+import io.actd.environment.Disk;
 import io.actd.environment.Environment;
 import io.actd.raft.MemoryLost;
 import io.actd.state.MemberIds;
 import io.actd.wal.Wal;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,7 +46,7 @@ public record DiskIdentity(long disk, boolean used, History history) {
 
     /** The identity of the disk with this log directory; made now if the disk has none. Durable; blocking I/O. */
     public static DiskIdentity of(Environment environment, Path walDir) {
-        var present = read(environment, walDir);
+        var present = read(environment.disk(), walDir);
         if (!Wal.exists(environment.disk(), walDir)) {
             if (present != null && !present.used) return present;
             return unwritten(environment).write(environment, walDir);
@@ -87,17 +85,10 @@ public record DiskIdentity(long disk, boolean used, History history) {
         return walDir.toAbsolutePath().resolveSibling(NAME);
     }
 
-    /** Null if there is no file, or its content is damaged. */
-    private static @Nullable DiskIdentity read(Environment environment, Path walDir) {
+    /** The identity as it is stored; null if there is no file, or its content is damaged. Blocking I/O. */
+    public static @Nullable DiskIdentity read(Disk disk, Path walDir) {
         var path = file(walDir);
-        if (!environment.disk().exists(path)) return null;
-        try (var file = environment.disk().openReadOnly(path)) {
-            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {}
-            return parsed(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + path, e);
-        }
+        return disk.exists(path) ? parsed(TextFiles.read(disk, path)) : null;
     }
 
     private static @Nullable DiskIdentity parsed(String text) {
@@ -118,28 +109,12 @@ public record DiskIdentity(long disk, boolean used, History history) {
     }
 
     private DiskIdentity write(Environment environment, Path walDir) {
-        var path = file(walDir);
-        var aside = path.resolveSibling(NAME + ".tmp");
         var founders = new TreeMap<String, String>();
         history.founders().forEach((id, its) -> founders.put(MemberIds.hex(id), MemberIds.hex(its)));
         var stored = new Stored(
                         MemberIds.hex(disk), used, MemberIds.hex(history.id()), history.sinceMillis(), founders, null)
                 .checked();
-        var bytes = ByteBuffer.wrap((GSON.toJson(stored) + "\n").getBytes(StandardCharsets.UTF_8));
-        try {
-            environment.disk().createDirectories(path.resolveSibling("."));
-            environment.disk().delete(aside);
-            try (var file = environment.disk().open(aside)) {
-                file.write(new ByteBuffer[] {bytes}, 0);
-                file.sync();
-            }
-            environment.failpoints().hit(IdentityFailpoints.BEFORE_RENAME);
-            environment.disk().rename(aside, path);
-            environment.failpoints().hit(IdentityFailpoints.AFTER_RENAME);
-            environment.disk().syncDirectory(path.resolveSibling("."));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + path, e);
-        }
+        TextFiles.replace(environment, file(walDir), GSON.toJson(stored) + "\n");
         return this;
     }
 }

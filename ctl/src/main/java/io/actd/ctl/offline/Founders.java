@@ -2,6 +2,7 @@ package io.actd.ctl.offline;
 
 import io.actd.backend.BufferedBackend;
 import io.actd.ctl.cli.Failure;
+import io.actd.identity.Marker;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.raft.Entry;
@@ -84,6 +85,14 @@ record Founders(long self, long clusterId, List<Member> members) {
         } catch (URISyntaxException e) {
             throw Failure.error("--initial-cluster: " + e.getMessage());
         }
+    }
+
+    /** These members, as a start compares them with its flags. */
+    Marker.Members marker() {
+        var urls = new TreeMap<String, List<String>>();
+        members.forEach(member -> urls.put(member.getName(), member.getPeerURLsList()));
+        var own = members.stream().filter(member -> member.getID() == self).findFirst();
+        return new Marker.Members(own.orElseThrow().getName(), urls);
     }
 
     /** A store that holds only these members, as if the log of the new cluster had added them. */

@@ -7,6 +7,7 @@ import io.actd.environment.Failpoints;
 import io.actd.environment.SystemDisk;
 import io.actd.identity.DiskIdentity;
 import io.actd.identity.History;
+import io.actd.identity.Marker;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.SnapshotMark;
@@ -67,6 +68,11 @@ final class NewDataDir implements AutoCloseable {
     /** The directory for the store. */
     Path snapDir() {
         return aside.resolve("member").resolve("snap");
+    }
+
+    /** Records the members for which the directory is restored. */
+    void markRestored(Marker.Members members) {
+        Marker.RESTORED.write(ENVIRONMENT, aside, members);
     }
 
     /**

@@ -74,6 +74,7 @@ record Restoration(Path file, boolean check, long bumpRevision, Founders founder
             var owner = new WalMetadata(founders.self(), founders.clusterId());
             var log = new NewDataDir.Log(owner, new HardState(Founders.TERM, 0, mark.index()), List.of());
             store.close();
+            target.markRestored(founders.marker());
             target.finish(mark, log, history(result(checked), revision[0]));
         }
         return revision[0];

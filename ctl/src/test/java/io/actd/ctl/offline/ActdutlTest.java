@@ -8,6 +8,7 @@ import io.actd.backend.Engine;
 import io.actd.ctl.cli.Runner;
 import io.actd.environment.engine.Bucket;
 import io.actd.identity.DiskIdentity;
+import io.actd.identity.Marker;
 import io.actd.state.StoredMark;
 import io.actd.wal.Wal;
 import java.io.IOException;
@@ -134,6 +135,11 @@ class ActdutlTest {
         assertEquals(2, log.mark().index());
         assertEquals(2, log.mark().membership().voters().size());
         assertTrue(DiskIdentity.of(NewDataDir.ENVIRONMENT, walDir).used());
+        var restored = Marker.RESTORED
+                .read(NewDataDir.ENVIRONMENT.disk(), directory.resolve("new"))
+                .orElseThrow();
+        assertEquals("m2", restored.self());
+        assertEquals(cluster, restored.initialCluster());
         try (var engine = Engine.NATIVE.open(directory.resolve("new/member/snap/db"), NewDataDir.ENVIRONMENT);
                 var view = engine.view()) {
             assertEquals(log.mark(), StoredMark.of(view));

@@ -1,5 +1,6 @@
 package io.actd.node.config;
 
+import io.actd.identity.Marker;
 import io.actd.join.RunningCluster;
 import io.actd.member.MemberConfig.Start;
 import io.actd.node.flag.ConfigException;
@@ -79,6 +80,28 @@ public final class InitialCluster {
         } catch (UnknownHostException e) {
             throw new ConfigException("failed to resolve " + e.getMessage() + " to match --initial-cluster");
         }
+    }
+
+    /**
+     * Checks the flags of the first start after a restore. Flags that name a single member claim nothing about a cluster, so they
+     * are accepted, as in etcd.
+     *
+     * @throws ConfigException if the flags name several members, and the restore was made for other members or for another of them
+     */
+    public static void checkRestored(NodeConfig config, Marker.Members restored) throws ConfigException {
+        var flags = new InitialCluster(config);
+        if (flags.urlsByName.size() < 2 || config.founding().forceNew()) return;
+        var own = flags.urlsByName.getOrDefault(config.name(), config.places().advertisedPeers());
+        boolean same = flags.urlsByName.size() == restored.peerUrls().size()
+                && samePlaces(restored.ownUrls(), own)
+                && restored.peerUrls().values().stream().allMatch(urls -> flags.urlsByName.values().stream()
+                        .anyMatch(given -> samePlaces(urls, given)));
+        if (same) return;
+        throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
+                + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags
+                + ". Restore again into an empty directory with --name=" + config.name() + " --initial-cluster=" + flags
+                + " --initial-advertise-peer-urls=" + String.join(",", Identity.texts(own))
+                + " --initial-cluster-token=" + config.founding().token());
     }
 
     /** One peer URL of every other member, sorted: the addresses to ask about the cluster. */

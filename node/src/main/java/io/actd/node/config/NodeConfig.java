@@ -151,10 +151,19 @@ public record NodeConfig(
 
     /** The same configuration with founders that were found meanwhile. */
     public NodeConfig withFounders(Map<String, List<Url>> founders) {
+        return with(founders, founding.existing());
+    }
+
+    /** The same configuration for a member that joins an existing cluster of these members. */
+    public NodeConfig joining(Map<String, List<Url>> members) {
+        return with(members, true);
+    }
+
+    private NodeConfig with(Map<String, List<Url>> founders, boolean existing) {
         var found = new Founding(
                 founders,
                 founding.token(),
-                founding.existing(),
+                existing,
                 founding.forceNew(),
                 founding.replaceLostDisks(),
                 Optional.empty());

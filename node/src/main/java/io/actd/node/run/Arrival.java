@@ -7,6 +7,8 @@ import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.Described;
 import io.actd.join.JoinMessage.Founder;
 import io.actd.join.JoinMessage.NotReady;
+import io.actd.join.JoinMessage.Starting;
+import io.actd.join.PeerHistories;
 import io.actd.join.RunningCluster;
 import io.actd.member.MemberRemovedException;
 import io.actd.node.config.Identity;
@@ -18,15 +20,16 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.raft.MemoryLost;
 import io.actd.state.MemberIds;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the place of a member without a log (ADR 8): the member founds a cluster together with all others, or joins the cluster
  * that they have. {@code --initial-cluster-state} does not choose between the two. With {@code existing}, the member also joins a
- * cluster with another id, and gives up if no other member answers.
+ * cluster with another id. It asks until it has a place, and logs what it waits for.
  */
 final class Arrival {
     /** The identity of this member, and the history that its log will belong to. */
@@ -43,13 +46,12 @@ final class Arrival {
 
     private record Heard(Url from, int round, ClusterAnswer answer) {}
 
+    private record MemberOfHistory(long history, long memberId) {}
+
     private static final Logger log = LoggerFactory.getLogger(Arrival.class);
 
-    /** How long a member that listens may take to answer. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-
-    /** How long a member that is to join asks before it gives up (spec OP-35). */
-    private static final Duration MAX_ASKING = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
     /** The pause once all members have been heard and only have to learn that from each other. */
@@ -70,9 +72,11 @@ final class Arrival {
     /** The URLs to which a question is under way. */
     private final Set<Url> asked = ConcurrentHashMap.newKeySet();
 
-    private final long beganNanos = System.nanoTime();
-    private long saidNanos = beganNanos;
-    private boolean anybody;
+    private final PeerHistories peers;
+    /** The members with this one's URLs of which some peer has said that they ran with another disk. */
+    private final Set<MemberOfHistory> ranBefore = new HashSet<>();
+
+    private long saidNanos = System.nanoTime();
     private volatile String obstacle = "";
     /** The member whose place this disk wants, because it waits for one or has lost its own; 0 until that is known. */
     private volatile long seat;
@@ -87,6 +91,7 @@ final class Arrival {
         this.enquiry = enquiry;
         this.disk = disk;
         this.founder = cluster.founded();
+        this.peers = new PeerHistories(cluster.others().stream().map(Url::text).toList());
         var members = founder.all().stream().map(Member::getID).collect(Collectors.toSet());
         this.founding = new Founding(founder.clusterId(), self(), disk, members);
     }
@@ -115,7 +120,7 @@ final class Arrival {
             var arrived = next == null ? null : hear(next);
             if (arrived != null) return arrived;
             if (next == null) askAll();
-            giveUpOrSayWhy();
+            logWaiting();
         }
         return new Arrived(founder, founding.history(System.currentTimeMillis()));
     }
@@ -130,17 +135,22 @@ final class Arrival {
     }
 
     private @Nullable Arrived hear(Heard next) throws StartException {
-        anybody |= !(next.answer() instanceof NotReady);
+        var from = next.from();
         switch (next.answer()) {
-            case NotReady notReady -> {}
+            case NotReady notReady -> peers.responded(from.text(), 0);
+            case Starting starting -> {
+                var history = starting.history();
+                peers.responded(from.text(), isOwnCluster(from, starting.clusterId(), history) ? history.id() : 0);
+            }
             case Founder other -> {
-                if (other.clusterId() != founder.clusterId()) otherCluster(next.from(), other.clusterId());
+                peers.responded(from.text(), 0);
+                if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
                 if (mayFound) founding.heard(next.round(), other);
                 if (next.round() != founding.round()) askAll();
             }
             case Described described -> {
                 founding.heardOfFounded(described.cluster().history().founders());
-                if (!founding.isFounded()) return join(next.from(), described);
+                if (!founding.isFounded()) return onDescribed(from, described);
             }
         }
         return null;
@@ -148,16 +158,41 @@ final class Arrival {
 
     // ---- a cluster that is there
 
-    private @Nullable Arrived join(Url from, Described described) throws StartException {
+    /** Whether the flags can mean this cluster; logs it if not. */
+    private boolean isOwnCluster(Url from, long clusterId, History history) {
+        boolean own = cluster.isToJoin()
+                || clusterId == founder.clusterId()
+                || history.founders().containsKey(self());
+        if (!own) otherCluster(from, clusterId);
+        return own;
+    }
+
+    private @Nullable Arrived onDescribed(Url from, Described described) throws StartException {
         var running = described.cluster();
-        boolean same = cluster.isToJoin()
-                || running.id() == founder.clusterId()
-                || running.history().founders().containsKey(self());
-        if (!same) {
-            otherCluster(from, running.id());
+        if (!isOwnCluster(from, running.id(), running.history())) {
+            peers.responded(from.text(), 0);
             return null;
         }
+        peers.responded(from.text(), running.historyId());
         var own = cluster.self(running);
+        if (own != null && running.standing(own, disk) == RunningCluster.Standing.ANOTHER) {
+            ranBefore.add(new MemberOfHistory(running.historyId(), own.getID()));
+        }
+        if (peers.mayJoin(running.historyId(), described.hasLeader())) return join(from, described, own);
+        var histories = peers.histories();
+        if (histories.size() > 1) {
+            seat = 0;
+            obstructed(
+                    "the other members have different histories, and this member joins none of them: "
+                            + String.join("; ", histories)
+                            + ". Start the members with the wrong history with empty data directories, or stop them and restart this member");
+        }
+        return null;
+    }
+
+    /** @param own the member that has this one's peer URLs */
+    private @Nullable Arrived join(Url from, Described described, @Nullable Member own) throws StartException {
+        var running = described.cluster();
         if (own == null) {
             if (described.removed())
                 throw new StartException(String.valueOf(new MemberRemovedException().getMessage()));
@@ -168,7 +203,9 @@ final class Arrival {
         }
         return switch (running.standing(own, disk)) {
             case ITS_OWN -> arrived(cluster.joined(running, own), running);
-            case ITS_FIRST -> joinAsAdded(running);
+            // The same backup, restored again, has the same history id and has forgotten that this member ran.
+            case ITS_FIRST ->
+                ranBefore.contains(new MemberOfHistory(running.historyId(), own.getID())) ? null : joinAsAdded(running);
             case AWAITED -> {
                 checkAdded(running);
                 seat = own.getID();
@@ -258,14 +295,14 @@ final class Arrival {
         log.warn(by);
     }
 
-    private void giveUpOrSayWhy() throws StartException {
+    private void logWaiting() {
         long now = System.nanoTime();
-        if (!anybody && mayFound && cluster.isToJoin() && now - beganNanos > MAX_ASKING.toNanos()) {
-            throw new StartException("cannot fetch cluster info from peer urls: "
-                    + "could not retrieve cluster information from the given URLs");
-        }
         if (now - saidNanos < SAY_AGAIN.toNanos()) return;
         saidNanos = now;
+        var errors = peers.errors();
+        if (!errors.isEmpty()) {
+            log.atWarn().addKeyValue("errors", errors).log("cannot fetch cluster info from peer urls; retrying");
+        }
         log.atWarn()
                 .addKeyValue("waiting-for", missing())
                 .addKeyValue("reason", obstacle)
@@ -273,9 +310,10 @@ final class Arrival {
     }
 
     private String need() {
-        return mayFound
+        if (!mayFound) return "a majority of them has to give this member's place to an empty disk";
+        return peers.histories().isEmpty()
                 ? "a new cluster needs all of them once"
-                : "a majority of them has to give this member's place to an empty disk";
+                : "a cluster without a leader is joined only when all members that accept connections have responded";
     }
 
     /** Name and peer URLs of each member that has not been heard, in the order of names. */
@@ -299,21 +337,42 @@ final class Arrival {
         for (var url : cluster.others()) {
             if (!asked.add(url)) continue;
             int round = founding.round();
-            ask(url).whenComplete((answer, failure) -> {
+            // Connecting blocks, so each request has a thread of its own, and a slow peer holds up no other.
+            Thread.startVirtualThread(() -> {
+                var answer = ask(url);
                 asked.remove(url);
-                if (failure != null) log.warn("{} can not be asked", url, failure);
-                heard.add(new Heard(url, round, failure == null ? answer : NotReady.INSTANCE));
+                if (answer != null) heard.add(new Heard(url, round, answer));
             });
         }
     }
 
-    private CompletionStage<ClusterAnswer> ask(Url url) {
-        long about = seat == 0 ? self() : seat;
-        // A member that does not listen counts as not ready at once. Each connection has a thread of its own, so a slow
-        // one holds up no other.
-        return CompletableFuture.supplyAsync(() -> Ports.isOpen(url, PATIENCE), Thread::startVirtualThread)
-                .thenCompose(open -> open
-                        ? enquiry.ask(url.host(), url.portNumber(), about, seat == 0 ? 0 : disk, PATIENCE)
-                        : CompletableFuture.<ClusterAnswer>completedFuture(NotReady.INSTANCE));
+    /** Null if the peer does not respond. */
+    private @Nullable ClusterAnswer ask(Url url) {
+        try {
+            Ports.probe(url, CONNECT_TIMEOUT);
+        } catch (IOException | IllegalArgumentException e) {
+            peers.unreachable(url.text(), e.toString());
+            return null;
+        }
+        peers.connected(url.text());
+        long wanted = seat;
+        try {
+            return enquiry.ask(
+                            url.host(),
+                            url.portNumber(),
+                            wanted == 0 ? self() : wanted,
+                            wanted == 0 ? 0 : disk,
+                            REQUEST_TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+        } catch (RuntimeException e) {
+            peers.timedOut(
+                    url.text(),
+                    e.getCause() instanceof TimeoutException
+                            ? "connected, but no response within " + REQUEST_TIMEOUT.toSeconds()
+                                    + " s; the peer is busy or paused, or does not accept this member's TLS settings"
+                            : e.toString());
+            return null;
+        }
     }
 }

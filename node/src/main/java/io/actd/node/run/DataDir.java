@@ -1,7 +1,10 @@
 package io.actd.node.run;
 
 import io.actd.environment.Disk;
+import io.actd.identity.Marker;
+import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.ConfigException;
 import io.actd.wal.Wal;
 import io.actd.wal.WalDamaged;
 import io.actd.wal.WalFailed;
@@ -134,6 +137,16 @@ final class DataDir {
         log.atWarn()
                 .addKeyValue("kept-in", aside)
                 .log("set aside the files of a disk that was replaced; they may be deleted");
+    }
+
+    /** Refuses flags that contradict a restore. Once the member has served clients, they are ignored as at any restart. */
+    static void checkRestored(Disk disk, NodeConfig config) throws StartException {
+        var restored = Marker.RESTORED.read(disk, config.dataDir());
+        try {
+            if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
+        } catch (ConfigException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** The member whose log is there, if there is a log; then this start is a restart (spec OP-32, OP-37). */

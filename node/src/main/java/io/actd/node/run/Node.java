@@ -7,10 +7,12 @@ import io.actd.environment.Failpoints;
 import io.actd.environment.Memory;
 import io.actd.environment.SystemDisk;
 import io.actd.identity.DiskIdentity;
+import io.actd.identity.Marker;
 import io.actd.join.ClusterDirectory;
 import io.actd.join.ClusterEnquiry;
 import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.NotReady;
+import io.actd.join.JoinMessage.Starting;
 import io.actd.member.Member;
 import io.actd.member.MemberApi;
 import io.actd.member.MemberConfig;
@@ -75,6 +77,10 @@ public final class Node {
     private final ActorSystem<Object> system;
 
     private final Listeners listeners;
+    private final SecondBootstrapWatch secondBootstrap;
+    private final Restart restart;
+    /** The response to other members while the log is opened. */
+    private volatile ClusterAnswer starting = NotReady.INSTANCE;
     /** Null if there is a log already, or nothing was begun yet. */
     private volatile @Nullable Arrival arrival;
 
@@ -91,10 +97,13 @@ public final class Node {
         lifetime.onClose(Memory::leaveProcess);
         this.metrics = new NodeMetrics(config);
         lifetime.onClose(metrics::close);
-        this.network = new TcpNetwork(metrics.peers(), environment);
+        this.network = new TcpNetwork(metrics.peers(), environment, this::onOtherHistory);
         security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
         this.system = ActorSystems.create(Guardian.create(this::member), Parts.SYSTEM_NAME, setup(config, security));
         this.listeners = new Listeners(system, config, metrics, security);
+        this.secondBootstrap =
+                new SecondBootstrapWatch(new ClusterEnquiry(system), config, environment, () -> readyMember() != null);
+        this.restart = new Restart(program);
     }
 
     private void startSystemActors() throws StartException {
@@ -131,6 +140,11 @@ public final class Node {
                 : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(this::isReady)));
     }
 
+    private void onOtherHistory(List<String> peerUrls) {
+        var member = opened.getNow(null);
+        if (member != null) secondBootstrap.onOtherHistory(member, peerUrls);
+    }
+
     private CompletionStage<Boolean> isReady() {
         return listeners.isReady();
     }
@@ -159,14 +173,24 @@ public final class Node {
 
     /**
      * Starts a member and returns when it serves clients. If its disk has lost data, the member begins anew in its cluster, once
-     * the cluster has given its place to an empty disk.
+     * the cluster has given its place to an empty disk. If it learns later that it has bootstrapped a cluster that exists already,
+     * it restarts within this process.
      *
      * @throws StartException if it can not be started; whatever was started is stopped again
      */
     public static Node start(NodeConfig config, Failpoints failpoints, Program program) throws StartException {
+        var existing = superseded(config);
+        if (existing.isPresent()) {
+            return start(
+                    SecondBootstrapWatch.rejoining(config, new SystemDisk(), existing.get()),
+                    failpoints,
+                    program,
+                    true);
+        }
         try {
             return start(config, failpoints, program, false);
         } catch (StartException e) {
+            if (superseded(config).isPresent()) return start(config, failpoints, program);
             if (!e.isForMemoryLost() || config.founding().forceNew() || !hasOthers(config)) throw e;
             if (!config.founding().replaceLostDisks()) {
                 throw new StartException(
@@ -180,6 +204,12 @@ public final class Node {
                             "this member can not go on with its disk; asking the others to give its place to an empty one");
             return start(config, failpoints, program, true);
         }
+    }
+
+    private static Optional<Marker.Members> superseded(NodeConfig config) {
+        return config.founding().forceNew()
+                ? Optional.empty()
+                : Marker.SUPERSEDED.read(new SystemDisk(), config.dataDir());
     }
 
     private static boolean hasOthers(NodeConfig config) {
@@ -220,6 +250,7 @@ public final class Node {
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), lifetime);
         Optional<WalMetadata> owner = anew ? Optional.empty() : DataDir.owner(new SystemDisk(), given.walDir());
+        if (owner.isPresent()) DataDir.checkRestored(new SystemDisk(), given);
         var config = owner.isPresent() ? given : discovered(given);
         var security = Security.open(config);
         security.audit().ifPresent(audit -> lifetime.onClose(audit::close));
@@ -227,6 +258,7 @@ public final class Node {
         var cluster = owner.isPresent() ? null : initialCluster(config);
         var node = new Node(config, security, failpoints, program, lifetime);
         try {
+            owner.ifPresent(node::tellHistory);
             node.startSystemActors();
             node.openPeerPorts();
             node.listeners.openMetrics(node::obstacle);
@@ -236,6 +268,7 @@ public final class Node {
                     : node.arrive(cluster, anew);
             StartLog.write(config, identity, owner.isPresent());
             node.run(identity);
+            node.restartIfSuperseded(given, failpoints);
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
             node.abandon();
             throw e;
@@ -294,9 +327,15 @@ public final class Node {
         return arriving == null ? "the member is starting" : arriving.obstacle();
     }
 
+    /** Loading a large store takes long. A member that joins meanwhile must learn of this history all the same. */
+    private void tellHistory(WalMetadata owner) {
+        var disk = DiskIdentity.read(environment.disk(), config.walDir());
+        if (disk != null) starting = new Starting(owner.clusterId(), disk.history());
+    }
+
     private ClusterAnswer beforeMember() {
         var arriving = arrival;
-        return arriving == null ? NotReady.INSTANCE : arriving.answer();
+        return arriving == null ? starting : arriving.answer();
     }
 
     private void run(Identity identity) throws StartException {
@@ -315,6 +354,8 @@ public final class Node {
                 if (!ready.completeExceptionally(reason)) end(Exit.FAILED, StartException.reason(reason));
             }
         });
+        var superseded = new StartException("this member has bootstrapped a cluster that exists already");
+        secondBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
         var early = opened.join();
         metrics.show(early);
@@ -325,9 +366,30 @@ public final class Node {
         } finally {
             await(ready); // if the member has failed meanwhile, the operator needs that reason
         }
+        await(secondBootstrap.idle()); // better to learn it before the first client writes
+        if (secondBootstrap.detected().isDone()) throw superseded;
+        Marker.RESTORED.delete(environment, config.dataDir());
+        if (config.founding().forceNew()) Marker.SUPERSEDED.delete(environment, config.dataDir());
         prepareStop();
         program.beforeServing(this::stop);
         listeners.openClients(clients);
+    }
+
+    /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */
+    private void restartIfSuperseded(NodeConfig given, Failpoints failpoints) {
+        secondBootstrap.detected().whenComplete((marked, failure) -> {
+            if (failure != null) end(Exit.FAILED, StartException.reason(failure));
+            else if (!stopping)
+                restart.begin(() -> {
+                    shutDown();
+                    return start(given, failpoints, program);
+                });
+        });
+    }
+
+    /** This node, or the one that has replaced it. */
+    private Node current() {
+        return restart.successor().getNow(Optional.empty()).map(Node::current).orElse(this);
     }
 
     private <T> T await(CompletableFuture<T> stage) throws StartException {
@@ -349,6 +411,11 @@ public final class Node {
 
     /** Returns when everything is durable and closed; safe to call more than once. */
     public void stop() {
+        restart.cancel();
+        shutDown();
+    }
+
+    private void shutDown() {
         stopping = true;
         log.atInfo()
                 .addKeyValue("name", config.name())
@@ -400,22 +467,25 @@ public final class Node {
 
     /** Completed when the member has stopped for whatever reason, and its ports and files are free. Callbacks may block. */
     public CompletionStage<Void> terminated() {
-        return lifetime.closed();
+        return lifetime.closed().thenCompose(closed -> restart.successor()).thenCompose(next -> next.map(
+                        Node::terminated)
+                .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     /** The URLs at which clients reach this member, as {@code http://HOST:PORT} or {@code https://HOST:PORT}. */
     public List<String> clientUrls() {
-        return listeners.clientUrls();
+        return current().listeners.clientUrls();
     }
 
     /** The running member. */
     public MemberApi member() {
-        return ready.join();
+        return current().ready.join();
     }
 
     /** Whether it leads, as far as it knows. */
     public boolean isLeader() {
-        var member = readyMember();
-        return member != null && member.status().isLeader();
+        var node = current();
+        var member = node.readyMember();
+        return member != null && !node.stopping && member.status().isLeader();
     }
 }

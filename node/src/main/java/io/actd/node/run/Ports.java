@@ -25,13 +25,10 @@ final class Ports {
         }
     }
 
-    /** Whether a process listens there. */
-    static boolean isOpen(Url url, Duration timeout) {
+    /** @throws IOException if no process accepts a connection there in time */
+    static void probe(Url url, Duration timeout) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(url.host(), url.portNumber()), Math.toIntExact(timeout.toMillis()));
-            return true;
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
         }
     }
 

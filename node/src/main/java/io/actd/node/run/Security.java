@@ -13,6 +13,7 @@ import io.actd.node.tls.TlsContext;
 import io.actd.node.tls.TlsException;
 import io.actd.node.tls.TlsSettings;
 import io.actd.node.tls.TokenKeys;
+import io.actd.protocol.api.Member;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +88,8 @@ record Security(
     }
 
     /**
-     * The hosts of the members, from the flags and, once it is known, from the membership.
+     * The hosts of the members, from the flags and, once it is known, from the membership. Empty, which admits any host, if neither
+     * names another member: this member may have lost its disk, and only the hosts that it has forgotten can tell it so.
      *
      * @param member null before the store is open
      */
@@ -95,8 +97,10 @@ record Security(
         if (config.security().anyPeerHost()) return Set.of();
         var hosts = new HashSet<String>();
         config.founding().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
-        if (member == null) return hosts;
-        for (var other : member.state().members().all()) {
+        var members =
+                member == null ? List.<Member>of() : member.state().members().all();
+        if (members.size() < 2 && config.founding().initialCluster().size() < 2) return Set.of();
+        for (var other : members) {
             for (var url : other.getPeerURLsList()) {
                 try {
                     hosts.add(Url.parse(url).host());

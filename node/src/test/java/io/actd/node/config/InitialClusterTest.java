@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.identity.Marker;
 import io.actd.join.RunningCluster;
 import io.actd.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
@@ -13,6 +14,7 @@ import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
 import io.actd.state.MemberIds;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Founding and joining clusters of several members (spec OP-33, OP-35, OP-38). */
@@ -52,6 +54,28 @@ class InitialClusterTest {
                 MemberIds.founding(List.of("http://127.0.0.1:2"), "etcd-cluster"),
                 b.self().getID());
         assertEquals(Start.FOUND, a.start());
+    }
+
+    @Test
+    void restoredDirectory_takesOnlyFlagsForTheSameMemberOfTheSameCluster() throws Exception {
+        var urls = Map.of(
+                "a",
+                List.of("http://127.0.0.1:1"),
+                "b",
+                List.of("http://127.0.0.1:2"),
+                "c",
+                List.of("http://127.0.0.1:3"));
+        var restored = new Marker.Members("a", urls);
+        checkRestored(restored, "--name=a", THREE, "--initial-cluster-token=other");
+        checkRestored(restored, "--name=a");
+        checkRestored(restored, "--name=b", THREE, "--force-new-cluster");
+        assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=b", THREE));
+        assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=a", THREE.replace(":3", ":4")));
+        assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=a", THREE + ",d=http://127.0.0.1:4"));
+    }
+
+    private static void checkRestored(Marker.Members restored, String... args) throws Exception {
+        InitialCluster.checkRestored(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))), restored);
     }
 
     @Test

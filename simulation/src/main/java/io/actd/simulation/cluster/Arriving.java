@@ -7,6 +7,7 @@ import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.Described;
 import io.actd.join.JoinMessage.Founder;
 import io.actd.join.JoinMessage.NotReady;
+import io.actd.join.JoinMessage.Starting;
 import io.actd.join.RunningCluster.Standing;
 import io.actd.member.MemberConfig;
 import io.actd.protocol.api.Member;
@@ -111,6 +112,7 @@ final class Arriving {
         if (over) return;
         switch (answer) {
             case NotReady notReady -> {}
+            case Starting starting -> {}
             case Founder other -> founding.heard(round, other);
             case Described described -> {
                 founding.heardOfFounded(described.cluster().history().founders());

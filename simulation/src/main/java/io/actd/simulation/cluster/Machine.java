@@ -368,7 +368,7 @@ public final class Machine {
         var member = now.opened.getNow(null);
         if (member == null) return now.arriving == null ? JoinMessage.NotReady.INSTANCE : now.arriving.answer();
         if (replacement != 0) now.process.soon("api", () -> ClusterDirectory.giveSeat(member, about, replacement));
-        return ClusterDirectory.answer(member, api(), about, replacement);
+        return ClusterDirectory.answer(member, api(), about, replacement, 0);
     }
 
     /** From the next start on its clock runs at this rate. */
