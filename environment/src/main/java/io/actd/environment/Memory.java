@@ -25,7 +25,7 @@ public final class Memory {
         REQUESTS(5, 256),
         /** In HTTP/2 connections: the metadata of open calls, requests not read yet, and short answers not sent yet. */
         CONNECTIONS(5, 256),
-        /** Requests of unary calls that wait for their response, for example for a read index. */
+        /** Requests of unary calls and range streams that wait for their response, for example for a read index. */
         CALLS(4, 256),
         /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
         OPEN_CALLS(5, 256),

@@ -155,7 +155,6 @@ public final class BufferedBackend implements AutoCloseable {
             else others.put(row.bucket(), row.key(), row.value() == null ? Layer.DELETED : row.value());
         }
         if (revisions.isEmpty() || !engine.stage(revisions)) return;
-        failpoints.hit("backend-after-spill");
         layers = new Layers(others, null);
     }
 

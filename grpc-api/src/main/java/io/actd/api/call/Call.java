@@ -117,6 +117,7 @@ public final class Call implements Reply {
             }
             return;
         }
+        requestMemory.close();
         var response = new StreamedResponse(() -> reader, member.listExecutor(), true);
         LongAnswer.FORGOTTEN.register(response, reader::close);
         if (!ok(response, reader.skeleton())) reader.close();
@@ -142,13 +143,20 @@ public final class Call implements Reply {
 
     /** Answers a read with a response that is read from the store while it is sent; {@code open} begins to read. */
     public void ok(Supplier<ResponseReader> open, Reads member) {
-        ok(new StreamedResponse(open, member.listExecutor(), false), null);
+        var memory = requestMemory;
+        // The request may wait long for its executor. Once it is open, the reader accounts for it.
+        var response = new StreamedResponse(() -> {
+            try (memory) {
+                return open.get();
+            }
+        }, member.listExecutor(), false);
+        LongAnswer.FORGOTTEN.register(response, memory::close);
+        if (!ok(response, null)) memory.close();
     }
 
     /** False if the response will not be sent. */
     private boolean ok(StreamedResponse response, @Nullable Message skeleton) {
         if (caller.stoppedWaiting()) refuse(Refusal.DEADLINE_EXCEEDED);
-        requestMemory.close();
         if (!answer.ok(response)) return false;
         ended(GrpcStatus.OK, skeleton);
         return true;

@@ -46,7 +46,7 @@ final class RangePages {
         if (finished) return null;
         var page = read();
         long pageBytes = Math.max(page.getSerializedSize(), (long) page.getKvsCount() * MvccStore.MIN_KEY_COST_BYTES);
-        if (!memory.tryResize(Math.max(memory.bytes(), request.getSerializedSize() + RETAINED_CHUNKS * pageBytes))) {
+        if (!memory.tryResize(Math.max(memory.bytes(), RETAINED_CHUNKS * pageBytes))) {
             throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         }
         if (first == null) first = page.toBuilder().clearKvs().build();

@@ -119,9 +119,10 @@ public final class Streams {
     private Source<RangeStreamResponse, NotUsed> rangeStream(RangeRequest request, Caller caller) {
         var refusal = streamRefusal(request);
         if (refusal != null) return Source.failed(new RpcFailure(refusal));
-        if (request.getSerializable() && !access.isFromElsewhere(caller)) return pages(request, caller);
+        var memory = member.memory().of(Memory.Holder.CALLS).reserve();
+        if (!memory.tryResize(request.getSerializedSize())) return Source.failed(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
         var fresh = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();
-        member.linearizableRead(new ReadTask() {
+        var read = new ReadTask() {
             @Override
             public void run() {
                 fresh.complete(pages(request, caller));
@@ -131,8 +132,14 @@ public final class Streams {
             public void refused(Refusal why) {
                 fresh.completeExceptionally(new RpcFailure(why));
             }
+        };
+        if (request.getSerializable() && !access.isFromElsewhere(caller)) read.run();
+        else member.linearizableRead(read);
+        return Source.completionStageSource(fresh).watchTermination((ignored, terminated) -> {
+            // A cancelled stream still waits for its read index.
+            CompletableFuture.allOf(fresh, terminated.toCompletableFuture()).whenComplete((done, failure) -> memory.close());
+            return NotUsed.getInstance();
         });
-        return Source.completionStageSource(fresh).mapMaterializedValue(ignored -> NotUsed.getInstance());
     }
 
     private Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request, Caller caller) {
