@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.actd.check.KeyRange;
 import io.actd.e2e.client.EtcdClient;
+import io.actd.e2e.client.ResponseLength;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
@@ -17,10 +18,6 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.MethodDescriptor;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,23 +41,6 @@ class ManyReadersIT {
 
     @RegisterExtension
     final Servers servers = new Servers();
-
-    /** Keeps only the length of an answer, so that the clients need little memory. */
-    private static final class Length implements MethodDescriptor.Marshaller<Long> {
-        @Override
-        public InputStream stream(Long value) {
-            return InputStream.nullInputStream();
-        }
-
-        @Override
-        public Long parse(InputStream stream) {
-            try {
-                return stream.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
 
     private static void fill(EtcdClient client) {
         for (int from = 0; from < KEYS; from += KEYS_PER_TXN) {
@@ -91,9 +71,7 @@ class ManyReadersIT {
                     .setKey(KeyRange.ZERO)
                     .setRangeEnd(KeyRange.ZERO)
                     .build();
-            MethodDescriptor<RangeRequest, Long> range = KVGrpc.getRangeMethod().toBuilder(
-                            KVGrpc.getRangeMethod().getRequestMarshaller(), new Length())
-                    .build();
+            MethodDescriptor<RangeRequest, Long> range = ResponseLength.of(KVGrpc.getRangeMethod());
             List<ListenableFuture<Long>> answers = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 EtcdClient reader = EtcdClient.connect(server.endpoint(), PATIENCE);
