@@ -40,6 +40,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota"
           description: "Compact, or raise --quota-backend-bytes."
+      - alert: ActdHeapNearlyUsed
+        expr: actd_memory_held_bytes{job="actd",holder=~"state|auth"} / actd_memory_limit_bytes{job="actd",holder=~"state|auth"} > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap for {{ $labels.holder }}"
+          description: "Delete and compact, or give every member a larger heap."
       - alert: ActdSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job="actd"}[5m]))) > 0.1
         for: 10m

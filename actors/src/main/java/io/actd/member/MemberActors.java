@@ -106,13 +106,11 @@ final class MemberActors {
                 "corruption-watch",
                 CorruptionWatch.dispatcher());
         routes.attach(new PeerRoutes.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
-        if (config.diskReserveBytes() > 0) {
-            var spaceWatch = SpaceWatch.create(door, config, environment.disk());
-            context.spawn(
-                    Supervised.on(spaceWatch, environment.failpoints(), SpaceWatch.ON_FAILURE),
-                    "space-watch",
-                    StoreKeeper.dispatcher());
-        }
+        var spaceWatch = SpaceWatch.create(door, config, environment.disk());
+        context.spawn(
+                Supervised.on(spaceWatch, environment.failpoints(), SpaceWatch.ON_FAILURE),
+                "space-watch",
+                StoreKeeper.dispatcher());
         this.publisher = restarted(Publisher.create(door, versions, config, listener::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }

@@ -3,14 +3,31 @@ package io.actd.member;
 import io.actd.door.Proposals;
 import io.actd.door.Reads;
 import io.actd.door.Status;
+import io.actd.environment.Memory.Holder;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.state.Command;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The alarm of a member that is short of space (spec MT-6); while it is active, writes are refused (MT-7). */
 public final class SpaceAlarm {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
+
     private SpaceAlarm() {}
+
+    /** Tells the operator that the alarm is about the heap: clients get the same error as for the quota. */
+    public static void logHeapFull(Reads member) {
+        var share = member.memory().of(Holder.STATE);
+        LOG.atWarn()
+                .addKeyValue("held-bytes", share.heldBytes())
+                .addKeyValue("limit-bytes", share.limitBytes())
+                .addKeyValue("key-index-bytes", member.state().store().indexBytes())
+                .log(
+                        "keys, revisions and leases have filled their part of the heap; raising alarm NOSPACE. Delete keys or"
+                                + " revoke leases, and compact, or give every member a larger heap; then disarm the alarm");
+    }
 
     /** The command that raises NOSPACE for this member; harmless if the alarm is active already. */
     public static Command of(Status member, Proposals proposals) {

@@ -1,6 +1,7 @@
 package io.actd.member;
 
 import io.actd.environment.Disk;
+import io.actd.environment.Memory.Holder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -17,6 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Watches the free space on the disks of store and log. Below the reserve it raises NOSPACE for this member, as for an
  * exceeded quota, and raises it again if the operator disarms it too early. Reads, deletes, compactions and revocations go on
  * in the remaining space. Writes go on once there is space again and the operator has disarmed the alarm (spec MT-7).
+ *
+ * <p>It does the same when the replicated state exceeds its part of this member's heap. Members check that limit before they propose,
+ * so this happens if other members have larger heaps.
  *
  * <p>Sender: its own timer. One proposal at a time. On failure, such as a file system that does not answer, it is restarted
  * after ever longer pauses, and loses nothing of importance. Asking a file system may block, so it runs on the blocking
@@ -61,7 +65,7 @@ final class SpaceWatch extends AbstractMatchingBehavior<SpaceWatch.Command> {
         context.setLoggerName(SpaceWatch.class); // otherwise a timer chooses the name
         this.member = member;
         this.disk = disk;
-        this.directories = List.of(config.dataDir(), config.walDir());
+        this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
         this.reserveBytes = Math.max(config.diskReserveBytes(), LEAST_RESERVE_BYTES);
         timers.startTimerWithFixedDelay(Look.INSTANCE, INTERVAL);
     }
@@ -92,7 +96,12 @@ final class SpaceWatch extends AbstractMatchingBehavior<SpaceWatch.Command> {
         if (wasShort && !isShort) {
             getContext().getLog().info("there is space again; writes are back once the NOSPACE alarm is disarmed");
         }
-        if (isShort && !raising && member.status().hasLeader() && !SpaceAlarm.isRaised(member)) raise();
+        var state = member.memory().of(Holder.STATE);
+        boolean heapFull = state.heldBytes() > state.limitBytes();
+        if ((isShort || heapFull) && !raising && member.status().hasLeader() && !SpaceAlarm.isRaised(member)) {
+            if (heapFull) SpaceAlarm.logHeapFull(member);
+            raise();
+        }
     }
 
     private long usableBytes(Path directory) {

@@ -1,21 +1,27 @@
 package io.actd.environment;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The door to memory: limits the bytes of clients and peers that one member may hold, separately for each {@link Holder}.
  *
- * <p>The limits together are 85 % of the heap. The rest is for the key index, for data that no holder counts, and for the
- * garbage collector. Thread-safe.
+ * <p>The limits together leave a tenth of the heap for data that no holder counts. For that, the limits for requests, responses and
+ * other transient data shrink as {@link Holder#STATE} grows, to 55 % when it is full. Thread-safe.
  */
 public final class Memory {
     private static final long MIB = 1 << 20;
+
+    /** Their bytes cannot be given back on demand, so their limits do not shrink. */
+    private static final Set<Holder> FIXED = EnumSet.of(Holder.STATE, Holder.AUTH, Holder.TOKENS, Holder.CACHE);
 
     /** A purpose for which bytes are held, with its part of the heap. */
     public enum Holder {
@@ -42,7 +48,13 @@ public final class Memory {
         /** Open watch streams, their watches, and the requests that will create watches. */
         WATCHERS(10, 1024),
         /** Key-values that were read recently. */
-        CACHE(5, 64);
+        CACHE(3, 64),
+        /** Simple tokens of users who have logged in. */
+        TOKENS(1, 10),
+        /** Users, roles, permissions and alarms. */
+        AUTH(3, 128),
+        /** The key index, and leases with their keys. It must fit twice while a snapshot from the leader is loaded. */
+        STATE(30, Integer.MAX_VALUE);
 
         private final int heapPercent;
         private final long mostBytes;
@@ -64,23 +76,33 @@ public final class Memory {
 
     /** The limit of one holder, and the bytes it holds now. */
     public static final class Share {
-        private final long aloneBytes;
+        private final LongSupplier aloneBytes;
         private final IntSupplier members;
         private final AtomicLong heldBytes = new AtomicLong();
+        private volatile LongSupplier held = heldBytes::get;
 
         private Share(long aloneBytes, IntSupplier members) {
+            this(() -> aloneBytes, members);
+        }
+
+        private Share(LongSupplier aloneBytes, IntSupplier members) {
             this.aloneBytes = aloneBytes;
             this.members = members;
         }
 
         /** The limit, which is smaller while other members run in this process. */
         public long limitBytes() {
-            return aloneBytes / Math.max(1, members.getAsInt());
+            return aloneBytes.getAsLong() / Math.max(1, members.getAsInt());
         }
 
         /** The bytes held now. They exceed the limit after {@link #take}, or if a single request is larger than the limit. */
         public long heldBytes() {
-            return heldBytes.get();
+            return held.getAsLong();
+        }
+
+        /** Takes the bytes held from {@code size} from now on, for a holder that is measured instead of counted. */
+        public void measureWith(LongSupplier size) {
+            held = size;
         }
 
         /**
@@ -117,7 +139,7 @@ public final class Memory {
         }
 
         public boolean isFull() {
-            return heldBytes.get() >= limitBytes();
+            return heldBytes() >= limitBytes();
         }
     }
 
@@ -157,7 +179,13 @@ public final class Memory {
     private final Map<Holder, Share> shares = new EnumMap<>(Holder.class);
 
     private Memory(long heapBytes, IntSupplier members) {
-        for (var holder : Holder.values()) shares.put(holder, new Share(holder.limitBytes(heapBytes), members));
+        for (var holder : FIXED) shares.put(holder, new Share(holder.limitBytes(heapBytes), members));
+        var state = of(Holder.STATE);
+        LongSupplier restBytes =
+                () -> heapBytes - Math.min(state.heldBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
+        for (var holder : Holder.values()) {
+            shares.putIfAbsent(holder, new Share(() -> holder.limitBytes(restBytes.getAsLong()), members));
+        }
     }
 
     /** A share without a limit, for memory that its user bounds in another way. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.environment.Memory.Holder;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,11 +19,16 @@ class MemoryTest {
     void limits_leaveRoomInAnyHeap_andHoldSeveralLargeRequests(long heapMib) {
         long heapBytes = heapMib << 20;
         var memory = Memory.ofHeap(heapBytes);
-        var limits = Arrays.stream(Holder.values())
-                .mapToLong(holder -> memory.of(holder).limitBytes());
-        assertTrue(limits.sum() <= heapBytes / 100 * 85);
-        for (var holder : Holder.values()) {
+        for (var holder : List.of(Holder.LOG, Holder.REQUESTS, Holder.PROPOSALS, Holder.PEERS, Holder.REPLIES)) {
             assertTrue(memory.of(holder).limitBytes() >= 8 * LARGEST_REQUEST_BYTES, holder.label());
+        }
+        var state = memory.of(Holder.STATE);
+        for (long stateBytes : List.of(0L, state.limitBytes() / 2, state.limitBytes())) {
+            state.hold(stateBytes);
+            var others = Arrays.stream(Holder.values())
+                    .filter(holder -> holder != Holder.STATE)
+                    .mapToLong(holder -> memory.of(holder).limitBytes());
+            assertTrue(stateBytes + others.sum() <= heapBytes / 100 * 90, "with a state of " + stateBytes);
         }
     }
 

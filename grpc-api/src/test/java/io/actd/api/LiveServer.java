@@ -12,6 +12,7 @@ import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
+import io.actd.environment.Memory;
 import io.actd.environment.SystemDisk;
 import io.actd.member.Member;
 import io.actd.member.MemberApi;
@@ -91,8 +92,27 @@ public final class LiveServer implements AutoCloseable {
             ConnectionContext context,
             String settings)
             throws Exception {
+        return start(dir, config, metrics, quotaBytes, view, context, settings, Memory.ofHeap(1 << 30));
+    }
+
+    /** With these memory limits. */
+    public static LiveServer start(Path dir, Memory memory) throws Exception {
+        var config = ApiConfig.defaults("3.6.0");
+        return start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, ConnectionContext.noEncryption(), "", memory);
+    }
+
+    private static LiveServer start(
+            Path dir,
+            ApiConfig config,
+            ApiMetrics metrics,
+            long quotaBytes,
+            UnaryOperator<MemberApi> view,
+            ConnectionContext context,
+            String settings,
+            Memory memory)
+            throws Exception {
         var ready = new CompletableFuture<MemberApi>();
-        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(7), new Failpoints());
+        var environment = new Environment(Clock.system(), new SystemDisk(), new Random(7), new Failpoints(), memory);
         var system = ActorSystem.create(
                 Member.create(memberConfig(dir, quotaBytes), environment, MemberMetrics.NONE, ready),
                 "actd",

@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a {@link KeyIndex} by a merge sort. Changes are sorted in small batches and kept as packed runs. At the end the runs are
  * merged, so each leaf is made only once, whatever the order of the keys.
+ *
+ * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is built, and the
+ * remaining changes are inserted one by one. That is slower, but needs no more memory than the member that wrote them.
  */
 final class IndexBuilder {
     private static final int BATCH_BYTES = 512 << 10;
@@ -30,7 +33,7 @@ final class IndexBuilder {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Change(byte[] key, long main, int sub, int rowBytes, long createRevision, long version) {
         private KeyHistory after(@Nullable KeyHistory known) {
-            if (rowBytes == 0) return known == null ? KeyHistory.deletedBefore(main, sub) : known.deleted(main, sub);
+            if (rowBytes == 0) return Objects.requireNonNull(known).deleted(main, sub);
             return known == null
                     ? KeyHistory.loaded(main, sub, rowBytes, createRevision, version)
                     : known.putLoaded(main, sub, rowBytes, createRevision, version);
@@ -48,59 +51,57 @@ final class IndexBuilder {
     private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.order(other.current));
     private int batchBytes;
     private long runBytes;
-    private long mostRunBytes;
+    private final long maxRunBytes;
+    private @Nullable KeyIndex built;
 
     private final List<LeafEntries> leaves = new ArrayList<>();
     private final byte[][] keys = new byte[KeyNode.MOST][];
     private final KeyHistory[] histories = new KeyHistory[KeyNode.MOST];
     private int leafSize;
 
-    /** @param mostRunBytes each run repeats the keys, so runs are merged into one at this size, and again whenever they have doubled */
-    IndexBuilder(long mostRunBytes) {
-        this.mostRunBytes = mostRunBytes;
+    IndexBuilder(long maxRunBytes) {
+        this.maxRunBytes = maxRunBytes;
     }
 
+    /** Changes must come in the order of their revisions. A deletion whose put is compacted is skipped. */
     void add(Change change) {
+        if (built != null) {
+            if (change.rowBytes > 0 || built.get(change.key) != null) built.change(change.key, change::after);
+            return;
+        }
         batch.add(change);
         batchBytes += CHANGE_BYTES + change.key.length;
         if (batchBytes < BATCH_BYTES) return;
         endBatch();
-        if (runBytes < mostRunBytes) return;
-        addRun(this::merge);
-        mostRunBytes = Math.max(mostRunBytes, 2 * runBytes);
+        if (runBytes >= maxRunBytes) built = build();
     }
 
     KeyIndex build() {
+        if (built != null) return built;
         endBatch();
-        merge(this::addToLeaf);
+        while (!runs.isEmpty()) takeFrom(runs.remove());
         if (leafSize == 0) return new KeyIndex(KeyNode.Leaf.EMPTY);
         endLeaf();
-        return new KeyIndex(KeyNode.over(leaves));
+        var root = KeyNode.over(leaves);
+        leaves.clear();
+        return new KeyIndex(root);
     }
 
     private void endBatch() {
         batch.sort(Change::order);
-        addRun(batch::forEach);
+        var run = new Run();
+        batch.forEach(run::write);
         batch.clear();
         batchBytes = 0;
-    }
-
-    private void addRun(Consumer<Consumer<Change>> sorted) {
-        var run = new Run();
-        sorted.accept(run::write);
         for (var chunk : run.chunks) runBytes += chunk.flip().capacity();
+        runBytes += run.current.key.length;
         if (run.next()) runs.add(run);
     }
 
-    private void merge(Consumer<Change> sorted) {
-        while (!runs.isEmpty()) takeFrom(runs.remove(), sorted);
-        runBytes = 0;
-    }
-
-    private void takeFrom(Run run, Consumer<Change> sorted) {
+    private void takeFrom(Run run) {
         var rival = runs.peek();
         do {
-            sorted.accept(run.current);
+            addToLeaf(run.current);
             if (!run.next()) return;
         } while (rival == null || run.current.order(rival.current) < 0);
         runs.add(run);
@@ -111,6 +112,7 @@ final class IndexBuilder {
             histories[leafSize - 1] = change.after(histories[leafSize - 1]);
             return;
         }
+        if (change.rowBytes == 0) return;
         if (leafSize == KeyNode.MOST) endLeaf();
         keys[leafSize] = change.key;
         histories[leafSize++] = change.after(null);

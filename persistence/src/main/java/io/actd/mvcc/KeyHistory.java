@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Example: put at 2, put at 5, deleted at 7, put at 9 (as sub revision 3) is the history {@code [2.0, 5.0, 7.0 t, 9.3]}, with
  * create revision 9 and version 1. At revision 6 it answers 5.0, at 8 the tombstone 7.0. Compacted at 6 it is {@code [5.0, 7.0 t,
- * 9.3]}, at 7 {@code [7.0 t, 9.3]} (the deletion at exactly the compacted revision stays, spec FM-67), at 8 {@code [9.3]}.
+ * 9.3]}, at 7 {@code [9.3]}. A history always begins with a put.
  */
 abstract sealed class KeyHistory {
-    /** Five numbers of at most ten bytes. */
-    static final int MOST_PACKED_BYTES = 50;
+    /** Six numbers of at most ten bytes. */
+    static final int MOST_PACKED_BYTES = 60;
 
     /** A key put once: most keys most of the time, so it is kept small. */
     private static final class Single extends KeyHistory {
@@ -75,27 +75,43 @@ abstract sealed class KeyHistory {
         @Override
         KeyHistory with(long newMain, long row, long newCreateRevision, long newVersion) {
             long[] changes = {main, pair(sub, rowBytes), newMain, row};
-            return new Many(changes, 2, newCreateRevision, newVersion);
+            return new Many(Many.NO_CHUNKS, changes, 0, 2, newCreateRevision, newVersion);
         }
 
         @Override
         KeyHistory from(int first) {
             return this;
         }
+
+        @Override
+        long heapBytes() {
+            return 48;
+        }
     }
 
     /**
-     * Any history. The array is shared with later histories of the key: the one writer adds behind {@code size}, where
+     * Any history. The arrays are shared with later histories of the key: the one writer adds behind {@code size}, where
      * no reader of this object looks.
      */
     private static final class Many extends KeyHistory {
+        /** Changes in one array. A long history is never copied as a whole, which would double its memory for a moment. */
+        private static final int CHUNK = 1024;
+
+        private static final long[][] NO_CHUNKS = {};
+
+        /** Full arrays with the changes before {@link #changes}. */
+        private final long[][] chunks;
+        /** Changes at the start of the first chunk that are compacted. */
+        private final int skipped;
         // Main at 2i; at 2i + 1 the row's bytes in the upper half, sub * 2, plus 1 for a tombstone, in the lower.
         private final long[] changes;
         private final long createRevision;
         private final long version;
         private final int size;
 
-        Many(long[] changes, int size, long createRevision, long version) {
+        Many(long[][] chunks, long[] changes, int skipped, int size, long createRevision, long version) {
+            this.chunks = chunks;
+            this.skipped = skipped;
             this.changes = changes;
             this.size = size;
             this.createRevision = createRevision;
@@ -123,24 +139,34 @@ abstract sealed class KeyHistory {
             return low - 1;
         }
 
+        private long word(int at, int word) {
+            int chunk = (at + skipped) / CHUNK;
+            return (chunk < chunks.length ? chunks[chunk] : changes)[(at + skipped) % CHUNK * 2 + word];
+        }
+
+        /** The position of a change in {@link #changes}; negative if it is in a chunk. */
+        private int inChanges(int at) {
+            return at + skipped - chunks.length * CHUNK;
+        }
+
         @Override
         long main(int at) {
-            return changes[2 * at];
+            return word(at, 0);
         }
 
         @Override
         int sub(int at) {
-            return (int) changes[2 * at + 1] >>> 1;
+            return (int) word(at, 1) >>> 1;
         }
 
         @Override
         int rowBytes(int at) {
-            return (int) (changes[2 * at + 1] >>> 32);
+            return (int) (word(at, 1) >>> 32);
         }
 
         @Override
         boolean isTombstone(int at) {
-            return (changes[2 * at + 1] & 1) != 0;
+            return (word(at, 1) & 1) != 0;
         }
 
         @Override
@@ -155,10 +181,21 @@ abstract sealed class KeyHistory {
 
         @Override
         KeyHistory with(long newMain, long row, long newCreateRevision, long newVersion) {
-            var target = 2 * size < changes.length ? changes : Arrays.copyOf(changes, Math.max(4, 4 * size));
-            target[2 * size] = newMain;
-            target[2 * size + 1] = row;
-            return new Many(target, size + 1, newCreateRevision, newVersion);
+            var full = chunks;
+            var target = changes;
+            int at = inChanges(size);
+            if (at == CHUNK) {
+                full = Arrays.copyOf(chunks, chunks.length + 1);
+                full[chunks.length] = changes;
+                target = new long[2];
+                at = 0;
+            } else if (2 * at == changes.length) {
+                // Deletes are accepted when memory is full, so they reserve no room for later changes.
+                target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? at + 1 : Math.min(2 * at, CHUNK)));
+            }
+            target[2 * at] = newMain;
+            target[2 * at + 1] = row;
+            return new Many(full, target, skipped, size + 1, newCreateRevision, newVersion);
         }
 
         @Override
@@ -166,10 +203,22 @@ abstract sealed class KeyHistory {
             if (first == size - 1 && !isTombstone(first)) {
                 return new Single(main(first), sub(first), rowBytes(first), createRevision, version);
             }
+            int at = inChanges(first);
             // Never the same array: the writer may be adding to it.
-            return new Many(Arrays.copyOfRange(changes, 2 * first, 2 * size), size - first, createRevision, version);
+            var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, at), 2 * inChanges(size));
+            if (at >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, createRevision, version);
+            var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
+            return new Many(full, rest, (first + skipped) % CHUNK, size - first, createRevision, version);
+        }
+
+        @Override
+        long heapBytes() {
+            return 64 + Long.BYTES * (changes.length + 2L * CHUNK * chunks.length);
         }
     }
+
+    /** An estimate of the heap that it takes unless it is packed, in bytes. */
+    abstract long heapBytes();
 
     abstract int size();
 
@@ -212,10 +261,6 @@ abstract sealed class KeyHistory {
         return new Single(main, sub, Pairs.rowBytes(otherBytes, main, 1), main, 1);
     }
 
-    static KeyHistory deletedBefore(long main, int sub) {
-        return new Many(new long[] {main, tombstone(sub)}, 1, 0, 0);
-    }
-
     /** @param otherBytes as in {@link Pairs#rowBytes} */
     final KeyHistory put(long main, int sub, int otherBytes) {
         long created = isLive() ? createRevision() : main;
@@ -232,9 +277,9 @@ abstract sealed class KeyHistory {
         return with(main, tombstone(sub), 0, 0);
     }
 
-    /** True if the history is a single put. */
+    /** True if the history is a single put, deleted or not. So a delete never unpacks a history. */
     final boolean isPackable() {
-        return this instanceof Single;
+        return size() == (isLive() ? 1 : 2);
     }
 
     /** Writes a history that {@link #isPackable} as numbers of variable length. */
@@ -242,13 +287,19 @@ abstract sealed class KeyHistory {
         putNumber(out, main(0));
         putNumber(out, sub(0));
         putNumber(out, rowBytes(0));
-        putNumber(out, main(0) - createRevision());
         putNumber(out, version());
+        putNumber(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
+        if (!isLive()) putNumber(out, sub(1));
     }
 
     static KeyHistory unpack(ByteBuffer in) {
         long main = number(in);
-        return new Single(main, (int) number(in), (int) number(in), main - number(in), number(in));
+        int sub = (int) number(in);
+        int rowBytes = (int) number(in);
+        long version = number(in);
+        long distance = number(in);
+        var put = new Single(main, sub, rowBytes, main - distance, version);
+        return version > 0 ? put : put.deleted(main + distance, (int) number(in));
     }
 
     static void putNumber(ByteBuffer out, long number) {
@@ -283,11 +334,14 @@ abstract sealed class KeyHistory {
         return at >= 0 && main(at) == main && sub(at) == sub;
     }
 
-    /** The history after a compaction (spec FM-67): this object if all of it stays, null if nothing does. */
+    /**
+     * The history after a compaction (spec FM-67): this object if all of it stays, null if nothing does. A tombstone at exactly that
+     * revision keeps its row for watches, which do not use the index. Otherwise "delete, then compact" would free no memory.
+     */
     final @Nullable KeyHistory compacted(long revision) {
         int newest = find(revision);
         if (newest < 0) return this;
-        int first = isTombstone(newest) && main(newest) < revision ? newest + 1 : newest;
+        int first = isTombstone(newest) ? newest + 1 : newest;
         if (first == size()) return null;
         return first == 0 ? this : from(first);
     }

@@ -6,15 +6,33 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every key with its history, on the heap: about 30 to 50 bytes for a key that is put once and begins like its neighbours.
+ * Every key with its history, on the heap: about 15 to 25 bytes for a key that is put once and begins like its neighbours.
  *
  * <p>Readers take no lock. The writer and a compaction take turns, a key at a time.
  */
 final class KeyIndex {
+    /** About what a tombstone adds to a packed history. */
+    private static final int TOMBSTONE_BYTES = 5;
+
     private volatile KeyNode root;
+    private volatile long heapBytes;
 
     KeyIndex(KeyNode root) {
-        this.root = root;
+        setRoot(root);
+    }
+
+    private void setRoot(KeyNode next) {
+        root = next;
+        heapBytes = next.heapBytes + (long) TOMBSTONE_BYTES * next.live;
+    }
+
+    KeyNode root() {
+        return root;
+    }
+
+    /** An estimate of the heap that the index takes, in bytes, with room for deleting every key. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** Keys that have a pair now. */
@@ -29,15 +47,15 @@ final class KeyIndex {
         return at < 0 ? null : leaf.history(at);
     }
 
-    /** The keys of a range, as they are now. */
+    /** The keys of a range. */
     KeySlice slice(KeyRange range) {
         var from = range.key().toByteArray();
-        if (range.isSingle()) return new KeySlice(root, from, Arrays.copyOf(from, from.length + 1));
-        return new KeySlice(root, from, range.isOpen() ? null : range.end().toByteArray());
+        if (range.isSingle()) return new KeySlice(this, from, Arrays.copyOf(from, from.length + 1));
+        return new KeySlice(this, from, range.isOpen() ? null : range.end().toByteArray());
     }
 
     KeySlice all() {
-        return new KeySlice(root, new byte[0], null);
+        return new KeySlice(this, new byte[0], null);
     }
 
     /**
@@ -58,24 +76,24 @@ final class KeyIndex {
 
     /** Replaces the history of a key, null if it is new, and returns the next one. Writer only. */
     synchronized KeyHistory change(byte[] key, Function<@Nullable KeyHistory, KeyHistory> change) {
-        var leaf = root.leafOf(key);
-        int at = leaf.search(key);
-        var known = at < 0 ? null : leaf.history(at);
+        var known = get(key);
         var next = change.apply(known);
-        if (known != null && known.createRevision() == next.createRevision()) leaf.setHistory(at, next);
-        else root = KeyNode.root(root.with(key, next));
+        if (known != null && known.createRevision() == next.createRevision()) setHistory(key, next);
+        else setRoot(KeyNode.root(root.with(key, next)));
         return next;
     }
 
     /** Forgets what a compaction removes of one key. */
     synchronized void compact(byte[] key, long revision) {
-        var leaf = root.leafOf(key);
-        int at = leaf.search(key);
-        if (at < 0) return;
-        var known = leaf.history(at);
+        var known = get(key);
+        if (known == null) return;
         var left = known.compacted(revision);
-        if (left == null) root = KeyNode.root(root.without(key));
-        else if (left != known) leaf.setHistory(at, left);
+        if (left == null) setRoot(KeyNode.root(root.without(key)));
+        else if (left != known) setHistory(key, left);
+    }
+
+    private void setHistory(byte[] key, KeyHistory history) {
+        if (root.setHistory(key, history) != 0) setRoot(root);
     }
 
     boolean anyLiveAt(long revision) {

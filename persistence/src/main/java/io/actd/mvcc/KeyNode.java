@@ -14,6 +14,11 @@ abstract sealed class KeyNode {
     /** Keys of a leaf, children of a branch. One more is there until the node is split. */
     static final int MOST = 64;
 
+    /** The node itself. */
+    private static final int OBJECT_BYTES = 56;
+
+    /** An estimate of the heap that this node and those below it take, in bytes. Writer only. */
+    long heapBytes;
     /** Keys that have a pair now. */
     final int live;
     /** From this revision on, the same keys have had a pair. */
@@ -30,6 +35,11 @@ abstract sealed class KeyNode {
         this.lastCreated = lastCreated;
     }
 
+    /** The heap for a reference to an array, and for the array unless it is null. */
+    static long heapBytes(byte @Nullable [] key) {
+        return Integer.BYTES + (key == null ? 0 : 20L + key.length);
+    }
+
     /** Keys with their histories, in order. */
     static final class Leaf extends KeyNode {
         static final Leaf EMPTY = counted(LeafEntries.EMPTY);
@@ -40,6 +50,7 @@ abstract sealed class KeyNode {
         private Leaf(LeafEntries entries, int live, long changed, long firstCreated, long lastCreated) {
             super(live, changed, firstCreated, lastCreated);
             this.entries = entries;
+            this.heapBytes = OBJECT_BYTES + entries.heapBytes();
         }
 
         private static Leaf counted(LeafEntries entries) {
@@ -81,17 +92,22 @@ abstract sealed class KeyNode {
             return entries.history(at);
         }
 
-        /** For a history with the same create revision. */
-        void setHistory(int at, KeyHistory history) {
+        @Override
+        long setHistory(byte[] key, KeyHistory history) {
+            long before = heapBytes;
             var present = entries;
-            present.setHistory(at, history);
-            if (history.isPackable()) entries = present.tidy();
+            heapBytes += present.setHistory(search(key), history);
+            if (history.isPackable()) {
+                entries = present.tidy();
+                heapBytes = OBJECT_BYTES + entries.heapBytes();
+            }
+            return heapBytes - before;
         }
 
         @Override
         KeyNode with(byte[] key, KeyHistory history) {
             int at = search(key);
-            var newEntries = at >= 0 ? entries.replaced(at, history) : entries.inserted(~at, key, history);
+            var newEntries = at >= 0 ? entries.replaced(at, key, history) : entries.inserted(~at, key, history);
             long was = at >= 0 ? history(at).createRevision() : 0;
             if (was == firstCreated || (was != 0 && was == lastCreated)) return counted(newEntries);
             boolean comes = history.isLive();
@@ -140,7 +156,18 @@ abstract sealed class KeyNode {
                 first = Math.min(first, child.firstCreated);
                 last = Math.max(last, child.lastCreated);
             }
-            return new Branch(keys, children, live, changed, first, last);
+            var branch = new Branch(keys, children, live, changed, first, last);
+            branch.heapBytes = OBJECT_BYTES;
+            for (var child : children) branch.heapBytes += Integer.BYTES + child.heapBytes;
+            for (var key : keys) branch.heapBytes += heapBytes(key);
+            return branch;
+        }
+
+        @Override
+        long setHistory(byte[] key, KeyHistory history) {
+            long grown = children[childOf(key)].setHistory(key, history);
+            heapBytes += grown;
+            return grown;
         }
 
         /** The child that has the key, if it is anywhere. */
@@ -189,13 +216,15 @@ abstract sealed class KeyNode {
             boolean countAnew = (old.firstCreated == firstCreated && child.firstCreated > firstCreated)
                     || (old.lastCreated == lastCreated && child.lastCreated < lastCreated);
             if (countAnew) return counted(keys, newChildren);
-            return new Branch(
+            var branch = new Branch(
                     keys,
                     newChildren,
                     live - old.live + child.live,
                     Math.max(changed, child.changed),
                     Math.min(firstCreated, child.firstCreated),
                     Math.max(lastCreated, child.lastCreated));
+            branch.heapBytes = heapBytes - old.heapBytes + child.heapBytes;
+            return branch;
         }
 
         @Override
@@ -265,6 +294,9 @@ abstract sealed class KeyNode {
         while (node instanceof Branch branch) node = branch.children[branch.childOf(key)];
         return (Leaf) node;
     }
+
+    /** Replaces the history of a key by one with the same create revision; returns by how much {@link #heapBytes} has grown. */
+    abstract long setHistory(byte[] key, KeyHistory history);
 
     /** This index with another history of a key, which is new, or has a pair now and had none, or the other way round. */
     abstract KeyNode with(byte[] key, KeyHistory history);

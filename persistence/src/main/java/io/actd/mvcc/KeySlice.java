@@ -7,15 +7,18 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The keys from one on and below another, as they were when it was made; later changes of their histories may show. */
+/**
+ * The keys from one on and below another. A live view: it keeps no old version of the index in memory, so later changes may show,
+ * and so may a compaction.
+ */
 final class KeySlice {
-    private final KeyNode root;
+    private final KeyIndex index;
     private final byte[] from;
     private final byte @Nullable [] to;
 
     /** @param to null: to the last key */
-    KeySlice(KeyNode root, byte[] from, byte @Nullable [] to) {
-        this.root = root;
+    KeySlice(KeyIndex index, byte[] from, byte @Nullable [] to) {
+        this.index = index;
         this.from = from;
         // An inverted range is empty (spec K-3).
         this.to = to != null && Arrays.compareUnsigned(from, to) > 0 ? from : to;
@@ -30,7 +33,7 @@ final class KeySlice {
     }
 
     long count(ReadRevision revision) {
-        return count(root, from, to, revision);
+        return count(index.root(), from, to, revision);
     }
 
     private static long count(KeyNode node, byte @Nullable [] from, byte @Nullable [] to, ReadRevision revision) {
@@ -57,14 +60,14 @@ final class KeySlice {
     /** The key whose pair was created last, of those created before that revision; null if there is none. */
     byte @Nullable [] createdLast(long before) {
         var search = new Search(before, false);
-        search.look(root, from, to);
+        search.look(index.root(), from, to);
         return search.found;
     }
 
     /** The key whose pair was created first; null if there is none. */
     byte @Nullable [] createdFirst() {
         var search = new Search(Long.MAX_VALUE, true);
-        search.look(root, from, to);
+        search.look(index.root(), from, to);
         return search.found;
     }
 
@@ -120,66 +123,58 @@ final class KeySlice {
         return new Cursor(true);
     }
 
-    /** Goes from key to key; stands before the first until it is moved. */
+    /** Goes from key to key; stands before the first until it is moved. Holds one leaf, and finds the next in the present tree. */
     final class Cursor {
         private final boolean descending;
-        // The nodes still to be visited, from the root down; the last is a leaf, unless all keys were visited.
-        private final KeyNode[] path = new KeyNode[16];
-        private final int[] places = new int[16];
-        private int depth;
-        // Where the slice ends in the leaf, exclusive.
-        private int end;
+        private Leaf leaf = Leaf.EMPTY;
+        private int at;
+        /** Keys of the slice in this leaf that follow the current one. */
+        private int left;
+        /** The keys that are not visited yet, apart from those of this leaf. */
+        private byte[] restFrom = from;
+
+        private byte @Nullable [] restTo = to;
 
         private Cursor(boolean descending) {
             this.descending = descending;
-            enter(root);
         }
 
         /** False at the end. */
         boolean next() {
-            while (depth > 0) {
-                int top = depth - 1;
-                places[top] += descending ? -1 : 1;
-                if (path[top] instanceof Branch branch) {
-                    int at = places[top];
-                    if (at >= 0 && at < branch.children.length) {
-                        enter(branch.children[at]);
-                        continue;
-                    }
-                } else if (places[top] != end) {
-                    return true;
-                } else if (descending ? end >= 0 : end < path[top].size()) {
-                    depth = 0; // the slice ends in this leaf
-                    return false;
-                }
-                depth--;
-            }
-            return false;
+            if (left == 0) return enter(index.root());
+            left--;
+            at += descending ? -1 : 1;
+            return true;
         }
 
-        private void enter(KeyNode node) {
-            var begin = descending ? to : from;
-            var stop = descending ? from : to;
-            path[depth] = node;
-            int place = begin == null ? node.size() : node.from(begin);
+        /** Moves to the next key below this node; false if there is none. */
+        private boolean enter(KeyNode node) {
             if (node instanceof Branch branch) {
-                // The child that has the first key, and from there on all.
-                place = begin == null ? place - 1 : branch.childOf(begin);
-                places[depth] = descending ? place + 1 : place - 1;
-            } else {
-                places[depth] = descending ? place : place - 1;
-                int last = stop == null ? node.size() : node.from(stop);
-                end = descending ? last - 1 : last;
+                int first = branch.childOf(restFrom);
+                int last = restTo == null ? branch.children.length - 1 : branch.childOf(restTo);
+                for (int i = 0; i <= last - first; i++) {
+                    if (enter(branch.children[descending ? last - i : first + i])) return true;
+                }
+                return false;
             }
-            depth++;
+            int first = node.from(restFrom);
+            int end = restTo == null ? node.size() : node.from(restTo);
+            if (first >= end) return false;
+            leaf = (Leaf) node;
+            at = descending ? end - 1 : first;
+            left = end - first - 1;
+            var last = leaf.key(descending ? first : end - 1);
+            if (descending) restTo = last;
+            else restFrom = Arrays.copyOf(last, last.length + 1);
+            return true;
         }
 
         byte[] key() {
-            return path[depth - 1].key(places[depth - 1]);
+            return leaf.key(at);
         }
 
         KeyHistory history() {
-            return ((Leaf) path[depth - 1]).history(places[depth - 1]);
+            return leaf.history(at);
         }
     }
 }

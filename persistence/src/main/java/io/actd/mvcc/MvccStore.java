@@ -97,7 +97,8 @@ public final class MvccStore {
     /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
     public static MvccStore load(
             BufferedBackend backend, Environment environment, LeasedPairs leasedPairs, long cacheBytes) {
-        var loader = new StoreLoader();
+        var loader =
+                new StoreLoader(environment.memory().of(Memory.Holder.STATE).limitBytes() / 4);
         backend.forEach(Bucket.KEY, loader::add);
         return new MvccStore(backend, environment, loader, leasedPairs, cacheBytes);
     }
@@ -115,6 +116,16 @@ public final class MvccStore {
     /** Live keys now. */
     public long keyCount() {
         return keyCount;
+    }
+
+    /** An estimate of the heap that the key index takes, in bytes, with room for deleting every key. */
+    public long indexBytes() {
+        return index.heapBytes();
+    }
+
+    /** The heap that cached key-values take, in bytes. */
+    public long cacheBytes() {
+        return rows.cachedBytes();
     }
 
     /** Reads and writes since it was loaded. */

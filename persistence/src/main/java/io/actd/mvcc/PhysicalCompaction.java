@@ -102,9 +102,10 @@ final class PhysicalCompaction implements CompactionRun {
         boolean newest = history != null && history.isNewestAt(revision, main, RowKeys.sub(rowKey));
         boolean tombstone = RowKeys.isTombstone(rowKey);
         hash.add(rowKey, row, newest && !tombstone);
-        if (newest && (!tombstone || main == revision)) return true;
+        if (newest && !tombstone) return true;
         index.compact(key, revision);
-        return false;
+        // A watch that starts at the compacted revision must see its deletions.
+        return tombstone && main == revision && (history == null || !history.isLiveAt(revision));
     }
 
     private void finish(int hashValue) {

@@ -74,7 +74,7 @@ public final class RevisionRows {
      * @param compacted -1 if nothing ever was
      */
     public static MvccStore.HashResult hashKv(Source rows, long compacted, long atRevision) throws IOException {
-        var loader = new StoreLoader();
+        var loader = new StoreLoader(Runtime.getRuntime().maxMemory() / 8);
         rows.tell(loader::add);
         long current = Math.max(Math.max(1, loader.lastMain()), compacted);
         long at = atRevision > 0 ? atRevision : current;

@@ -61,6 +61,10 @@ final class RowReader {
                 .build();
     }
 
+    long cachedBytes() {
+        return cache.policy().eviction().orElseThrow().weightedSize().orElseThrow();
+    }
+
     private static int weight(KeyValue kv) {
         return kv.getKey().size() + kv.getValue().size() + OVERHEAD_BYTES;
     }

@@ -5,14 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Rebuilds the index from the rows, which arrive in order of revision (spec FM-66). */
 final class StoreLoader {
-    private static final long RUN_BYTES = 32 << 20;
-
-    private final IndexBuilder index = new IndexBuilder(RUN_BYTES);
+    private final IndexBuilder index;
     // Leases of live pairs that have one.
     private final PackedKeyMap leases = new PackedKeyMap();
     private long lastMain;
     private long rows;
     private long rowBytes;
+
+    /** @param sortBytes memory for sorting the keys; once it is used up, loading goes on more slowly */
+    StoreLoader(long sortBytes) {
+        this.index = new IndexBuilder(sortBytes);
+    }
 
     void add(byte[] rowKey, byte[] row) {
         lastMain = RowKeys.main(rowKey);

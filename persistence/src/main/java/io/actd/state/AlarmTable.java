@@ -50,6 +50,10 @@ final class AlarmTable implements Alarms {
         return !active.isEmpty() && !active(type).isEmpty();
     }
 
+    long heapBytes() {
+        return HeapCost.ALARM_BYTES * active.size();
+    }
+
     /**
      * The refusal of a command that an active alarm forbids, else null. It depends on applied state only, so it is the same on
      * all members.

@@ -2,6 +2,8 @@ package io.actd.state;
 
 import io.actd.backend.BufferedBackend;
 import io.actd.environment.Environment;
+import io.actd.environment.Memory;
+import io.actd.environment.Memory.Holder;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
 import io.actd.mvcc.MvccStore;
@@ -37,7 +39,8 @@ final class AppliedState {
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
-        this.tokens = new SimpleTokens(environment.clock());
+        this.tokens = new SimpleTokens(
+                environment.clock(), environment.memory().of(Holder.TOKENS).limitBytes());
         this.executor = new CommandExecutor(
                 store,
                 leases,
@@ -48,6 +51,14 @@ final class AppliedState {
                 new AuthExecutor(auth, tokens, mark, store, headers),
                 headers,
                 options.minLeaseTtlSeconds());
+    }
+
+    /** Makes this the state whose size the memory budgets report. */
+    void reportTo(Memory memory) {
+        memory.of(Holder.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
+        memory.of(Holder.AUTH).measureWith(() -> auth.now().heapBytes() + alarms.heapBytes());
+        memory.of(Holder.TOKENS).measureWith(tokens::heapBytes);
+        memory.of(Holder.CACHE).measureWith(store::cacheBytes);
     }
 
     void markCorrupt() {

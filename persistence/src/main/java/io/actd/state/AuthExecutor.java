@@ -84,7 +84,7 @@ final class AuthExecutor {
         var user = now.user(request.getName());
         if (user == null || user.getOptions().getNoPassword()) return Done.refused(Refusal.AUTH_FAILED);
         var token = request.getSimpleToken() + "." + Long.toUnsignedString(mark.index() + 1);
-        tokens.add(token, request.getName());
+        tokens.add(token, user.getName());
         return Done.answered(AuthenticateResponse.newBuilder()
                 .setHeader(header())
                 .setToken(token)
@@ -188,7 +188,7 @@ final class AuthExecutor {
         if (isNeeded(name)) return Done.refused(Refusal.INVALID_AUTH_MANAGEMENT);
         var now = table.now();
         if (now.role(name) == null) return Done.refused(Refusal.ROLE_NOT_FOUND);
-        var changed = now.users().values().stream()
+        var changed = now.users()
                 .filter(user -> user.getRolesList().contains(name))
                 .map(user -> without(user, name))
                 .toList();

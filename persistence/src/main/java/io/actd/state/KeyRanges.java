@@ -47,14 +47,22 @@ final class KeyRanges {
         return new KeyRanges(merged.toArray(Interval[]::new));
     }
 
-    /** True if every key of the range is covered, and {@code key} itself even if the range is empty (spec A-16). */
-    boolean cover(ByteString key, ByteString rangeEnd) {
-        var start = key.toByteArray();
-        var interval = lastNotAfter(start);
-        if (interval == null) return false;
-        if (interval.end == null) return true;
-        if (Arrays.compareUnsigned(start, interval.end) >= 0) return false;
-        return rangeEnd.isEmpty() || reaches(interval.end, end(key, rangeEnd));
+    /** True if these together cover every key of the range, and {@code key} itself even if the range is empty (spec A-16). */
+    static boolean cover(List<KeyRanges> all, ByteString key, ByteString rangeEnd) {
+        var uncovered = key.toByteArray();
+        var end = rangeEnd.isEmpty() ? uncovered : end(key, rangeEnd);
+        while (true) {
+            var reached = uncovered;
+            for (var ranges : all) {
+                var interval = ranges.lastNotAfter(uncovered);
+                if (interval == null) continue;
+                if (interval.end == null) return true;
+                if (!reaches(reached, interval.end)) reached = interval.end;
+            }
+            if (reaches(uncovered, reached)) return false;
+            if (reaches(reached, end)) return true;
+            uncovered = reached;
+        }
     }
 
     private @Nullable Interval lastNotAfter(byte[] key) {

@@ -90,6 +90,11 @@ final class LeaseTable implements LeaseBook {
                 .iterator();
     }
 
+    /** An estimate of the heap that leases and their keys take on a leader, in bytes. */
+    long heapBytes() {
+        return HeapCost.LEASE_BYTES * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
+    }
+
     boolean exists(long leaseId) {
         return leases.containsKey(leaseId);
     }

@@ -1,5 +1,6 @@
 package io.actd.state;
 
+import com.google.protobuf.ByteString;
 import io.actd.environment.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -11,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * memory only. Filled by the writer thread, used by any.
  */
 public final class SimpleTokens {
-    /** About 10 MiB. When full, the token unused for longest is dropped, and its client must log in again. */
-    private static final int MOST = 50_000;
+    private static final int TOKEN_BYTES = 200;
 
     private static final class Login {
-        final String user;
+        /** Shared with the user, so a long name costs nothing here. */
+        final ByteString user;
+
         volatile long usedNanos;
 
-        Login(String user, long usedNanos) {
+        Login(ByteString user, long usedNanos) {
             this.user = user;
             this.usedNanos = usedNanos;
         }
@@ -26,9 +28,16 @@ public final class SimpleTokens {
 
     private final Map<String, Login> logins = new ConcurrentHashMap<>();
     private final Clock clock;
+    private final long limitBytes;
 
-    SimpleTokens(Clock clock) {
+    /** @param limitBytes beyond that, the token unused for longest is dropped, and its client must log in again */
+    SimpleTokens(Clock clock, long limitBytes) {
         this.clock = clock;
+        this.limitBytes = limitBytes;
+    }
+
+    long heapBytes() {
+        return (long) TOKEN_BYTES * logins.size();
     }
 
     /** The user a token stands for, null if it is unknown or was not used for {@code life}, to a thousandth. */
@@ -44,11 +53,11 @@ public final class SimpleTokens {
         }
         // Not written for each request: all processors read it.
         if (idle > most / 1000) login.usedNanos = now;
-        return login.user;
+        return login.user.toStringUtf8();
     }
 
-    void add(String token, String user) {
-        if (logins.size() >= MOST) removeIdle();
+    void add(String token, ByteString user) {
+        if (heapBytes() + TOKEN_BYTES > limitBytes) removeIdle();
         logins.put(token, new Login(user, clock.nanoTime()));
     }
 
@@ -60,7 +69,8 @@ public final class SimpleTokens {
     }
 
     void removeAllOf(String user) {
-        logins.values().removeIf(login -> login.user.equals(user));
+        var name = ByteString.copyFromUtf8(user);
+        logins.values().removeIf(login -> login.user.equals(name));
     }
 
     void clear() {

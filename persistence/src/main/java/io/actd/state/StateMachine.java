@@ -79,6 +79,7 @@ public final class StateMachine implements AutoCloseable {
         this.environment = environment;
         this.options = options;
         this.headers = headers;
+        current.reportTo(environment.memory());
     }
 
     /** Opens the applied state; blocking I/O. */
@@ -130,6 +131,7 @@ public final class StateMachine implements AutoCloseable {
                 before.mark.index());
         newer.state.store.operations().goOnFrom(before.store.operations());
         current = newer.state;
+        current.reportTo(environment.memory());
         return new Loaded(before);
     }
 

@@ -34,10 +34,10 @@ final class KeyHistoryTest {
         assertSame(history, history.compacted(1));
         assertSame(history, history.compacted(4));
         assertEquals("5.0 7.0t 9.3", text(history.compacted(6)));
-        assertEquals("7.0t 9.3", text(history.compacted(7))); // spec FM-67
+        assertEquals("9.3", text(history.compacted(7)));
         assertEquals("9.3", text(history.compacted(8)));
         assertEquals("9.3", text(history.compacted(100)));
-        assertNull(KeyHistory.deletedBefore(3, 0).compacted(4));
+        assertNull(KeyHistory.created(2, 0, 10).deleted(3, 0).compacted(3));
     }
 
     @Test

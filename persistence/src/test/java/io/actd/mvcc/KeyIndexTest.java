@@ -3,7 +3,6 @@ package io.actd.mvcc;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -161,15 +160,46 @@ class KeyIndexTest {
     }
 
     @Test
-    void slice_staysAsItWas_whileKeysComeAndGo() {
+    void cursor_visitsEveryKeyOfItsRevisionOnce_whileKeysComeAndGo() {
         for (int i = 0; i < 1_000; i++) index.put(bytes("k" + i), i + 2, 0, 10);
-        var before = index.all();
-        for (int i = 0; i < 1_000; i++) index.delete(bytes("k" + i), 2_000, i);
-        for (int i = 0; i < 1_000; i++) index.compact(bytes("k" + i), 2_001);
-        assertEquals(1_000, live(before.ascending(), 1_500).size());
-        assertEquals(0, index.all().count(2_001));
-        assertNull(index.get(bytes("k1")));
-        index.put(bytes("again"), 2_002, 0, 10);
-        assertTrue(Arrays.equals(bytes("again"), index.all().createdFirst()));
+        var visited = new TreeMap<String, Integer>();
+        int sub = 0;
+        for (var keys = index.all().ascending(); keys.next(); ) {
+            if (!keys.history().isLiveAt(1_500)) continue;
+            visited.merge(new String(keys.key(), StandardCharsets.US_ASCII), 1, Integer::sum);
+            index.delete(keys.key(), 2_000, sub++);
+            index.put(bytes("k" + sub * 7 % 1_000 + "-" + sub), 2_000, sub++, 10);
+        }
+        assertEquals(Collections.nCopies(1_000, 1), List.copyOf(visited.values()));
+    }
+
+    @Test
+    void deletingEveryKey_needsNoMoreMemory_andCompactingAtThatRevisionFreesAll() {
+        long empty = index.heapBytes();
+        for (int i = 0; i < 50_000; i++) index.put(bytes("k" + i), i + 2, 0, 10);
+        long full = index.heapBytes();
+        for (int i = 0; i < 50_000; i++) {
+            index.delete(bytes("k" + i), 60_000, i);
+            assertTrue(index.heapBytes() <= full);
+        }
+        compact(60_000);
+        assertEquals(empty, index.heapBytes());
+    }
+
+    @Test
+    void longHistory_keepsEveryRevision_throughCompactions() {
+        long compacted = 2;
+        for (long revision = 2; revision < 14_000; revision++) {
+            index.put(bytes("k"), revision, (int) revision % 7, 10);
+            if (revision % 1_500 != 0) continue;
+            compacted += revision == 9_000 ? 5_400 : 700;
+            compact(compacted);
+            var history = index.get(bytes("k"));
+            assertEquals(revision - compacted + 1, history.size());
+            for (long main = compacted; main <= revision; main++) {
+                assertEquals(main, history.main(history.find(main)));
+                assertEquals(main % 7, history.sub(history.find(main)));
+            }
+        }
     }
 }

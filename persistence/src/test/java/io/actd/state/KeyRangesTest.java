@@ -64,7 +64,11 @@ class KeyRangesTest {
                     && (!end.equals(OPEN)
                             || permissions.stream()
                                     .anyMatch(one -> one.getRangeEnd().equals(OPEN)));
-            assertEquals(all, KeyRanges.of(permissions).cover(key, end), () -> key + " to " + end + ": " + permissions);
+            int split = random.nextInt(permissions.size() + 1);
+            var roles = List.of(
+                    KeyRanges.of(permissions.subList(0, split)),
+                    KeyRanges.of(permissions.subList(split, permissions.size())));
+            assertEquals(all, KeyRanges.cover(roles, key, end), () -> key + " to " + end + ": " + permissions);
         }
     }
 

@@ -73,6 +73,11 @@ public enum Refusal {
     NO_PASSWORD_USER(68, 2, "auth: authentication failed, password was given for no password user"),
     PASSWORD_TOO_LONG(69, 2, "bcrypt: password length exceeds 72 bytes"),
     VERIFY_ONLY_KEY(70, 2, "auth: token signing attempted with verify-only key"),
+    /** Only in actd. */
+    AUTH_STORE_FULL(
+            80,
+            8,
+            "etcdserver: no memory for more users, roles, permissions or alarms; delete some, or give every member a larger heap"),
 
     // availability
     NO_LEADER(51, 14, "etcdserver: no leader"),

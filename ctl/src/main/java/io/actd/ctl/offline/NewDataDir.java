@@ -4,6 +4,7 @@ import io.actd.ctl.cli.Failure;
 import io.actd.environment.Clock;
 import io.actd.environment.Environment;
 import io.actd.environment.Failpoints;
+import io.actd.environment.Memory;
 import io.actd.environment.SystemDisk;
 import io.actd.identity.DiskIdentity;
 import io.actd.identity.History;
@@ -27,8 +28,12 @@ import org.jspecify.annotations.Nullable;
  * closed before, nothing is left; the next attempt removes the files that a killed process has left.
  */
 final class NewDataDir implements AutoCloseable {
-    static final Environment ENVIRONMENT =
-            new Environment(Clock.system(), new SystemDisk(), new SecureRandom(), new Failpoints());
+    static final Environment ENVIRONMENT = new Environment(
+            Clock.system(),
+            new SystemDisk(),
+            new SecureRandom(),
+            new Failpoints(),
+            Memory.ofHeap(Runtime.getRuntime().maxMemory()));
 
     private static final String ASIDE = ".part";
 

@@ -22,7 +22,8 @@ public final class SignedTokens implements Tokens {
     private static final String REVISION = "revision";
 
     /** Checking a signature takes up to a hundred times as long as a Get, so valid tokens are remembered. */
-    private static final long REMEMBERED_BYTES = 8L << 20;
+    private static final long REMEMBERED_BYTES =
+            Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 100);
 
     private static final int OBJECTS_BYTES = 200;
 
@@ -35,7 +36,8 @@ public final class SignedTokens implements Tokens {
     private final Cache<String, Proved> proved = Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(REMEMBERED_BYTES)
-            .weigher((String token, Proved about) -> token.length() + OBJECTS_BYTES)
+            .weigher((String token, Proved about) ->
+                    token.length() + 2 * about.who.user().length() + OBJECTS_BYTES)
             .build();
 
     /**

@@ -2,6 +2,7 @@ package io.actd.api.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -47,7 +48,7 @@ public final class MethodTable {
             boolean byLearners,
             Method.UnaryBody<Q> body) {
         var known = known(service, method, requests);
-        put(new Method.Unary<>(known, permission, byLearners, counters(known), requests, body));
+        put(new Method.Unary<>(known, permission, byLearners, counters(known), knownFields(requests), body));
     }
 
     /** A method with many answers to one request. No learner serves it. */
@@ -89,7 +90,8 @@ public final class MethodTable {
         var known = known(service, method, requests);
         Method.StreamBody<Q, StreamResponse> whole =
                 (in, caller) -> body.serve(in, caller).map(StreamResponse.Whole::new);
-        put(new Method.Streaming<>(known, permission, byLearners, counters(known), requests, false, whole));
+        put(new Method.Streaming<>(
+                known, permission, byLearners, counters(known), knownFields(requests), false, whole));
     }
 
     /** As {@link #stream}, for a method whose responses may be sent in parts. No learner serves it. */
@@ -100,7 +102,7 @@ public final class MethodTable {
             Permission permission,
             Method.StreamBody<Q, StreamResponse> body) {
         var known = known(service, method, requests);
-        put(new Method.Streaming<>(known, permission, false, counters(known), requests, true, body));
+        put(new Method.Streaming<>(known, permission, false, counters(known), knownFields(requests), true, body));
     }
 
     /** The methods of a service by name, null if there is no such service. */
@@ -113,6 +115,11 @@ public final class MethodTable {
         if (known == null) throw new IllegalArgumentException("no method " + service + "/" + method);
         requireInput(known, requests);
         return known;
+    }
+
+    /** Parsed unknown fields take many times their encoded size, and would be replicated and stored with a permission. */
+    private static <Q extends Message> Parser<Q> knownFields(Parser<Q> requests) {
+        return DiscardUnknownFieldsParser.wrap(requests);
     }
 
     private void put(Method method) {

@@ -328,7 +328,7 @@ public final class AuthService {
     private Outcome users(AuthUserListRequest request, AuthState auth) {
         return Outcome.ok(AuthUserListResponse.newBuilder()
                 .setHeader(header())
-                .addAllUsers(auth.users().keySet())
+                .addAllUsers(auth.userNames())
                 .build());
     }
 
@@ -345,7 +345,7 @@ public final class AuthService {
     private Outcome roles(AuthRoleListRequest request, AuthState auth) {
         return Outcome.ok(AuthRoleListResponse.newBuilder()
                 .setHeader(header())
-                .addAllRoles(auth.roles().keySet())
+                .addAllRoles(auth.roleNames())
                 .build());
     }
 

@@ -60,7 +60,7 @@ public final class ClusterService {
 
     private void add(MemberAddRequest request, Call call) {
         var urls = PeerUrls.normal(request.getPeerURLsList());
-        if (urls.isEmpty()) { // spec M-3
+        if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
             call.refuse(Refusal.BAD_MEMBER_URLS);
             return;
         }
@@ -85,8 +85,12 @@ public final class ClusterService {
                         .build()));
     }
 
-    /** The URLs are taken as they are (spec M-9). */
+    /** The URLs are taken as they are (spec M-9), unless they are too long. */
     private void update(MemberUpdateRequest request, Call call) {
+        if (PeerUrls.areTooLong(request.getPeerURLsList())) {
+            call.refuse(Refusal.BAD_MEMBER_URLS);
+            return;
+        }
         membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
                 then(call, members -> MemberUpdateResponse.newBuilder()

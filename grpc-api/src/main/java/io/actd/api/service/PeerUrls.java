@@ -8,7 +8,15 @@ final class PeerUrls {
     private static final Pattern VALID =
             Pattern.compile("https?://(\\[[0-9a-fA-F:.%]+]|[^\\s/?#:\\[\\]@%]*):\\d{0,5}|unixs?://\\S+");
 
+    private static final int MAX_URLS = 32;
+    private static final int MAX_URL_LENGTH = 512;
+
     private PeerUrls() {}
+
+    /** Every member keeps the URLs in memory, and repeats them in each list of members. */
+    static boolean areTooLong(List<String> urls) {
+        return urls.size() > MAX_URLS || urls.stream().anyMatch(url -> url.length() > MAX_URL_LENGTH);
+    }
 
     /** The URLs trimmed and sorted; empty if there are none, or if a member can not be reached at one of them (spec M-3). */
     static List<String> normal(List<String> given) {

@@ -14,6 +14,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.state.Command;
+import io.actd.state.HeapCost;
 import io.actd.state.Identity;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,6 +24,7 @@ public final class Proposer {
     private final Proposals proposals;
     private final Access access;
     private final int maxRequestBytes;
+    private final StateLimits limits;
     private final AtomicBoolean raisingAlarm = new AtomicBoolean();
 
     public Proposer(Reads member, Proposals proposals, Access access, int maxRequestBytes) {
@@ -30,6 +32,7 @@ public final class Proposer {
         this.proposals = proposals;
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
+        this.limits = new StateLimits(member);
     }
 
     /** A command with a fresh id and nothing else yet (spec FM-41). */
@@ -96,20 +99,38 @@ public final class Proposer {
         var command = Command.of(request);
         if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(Refusal.REQUEST_TOO_LARGE));
         else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(Refusal.NO_SPACE));
-        else proposals.propose(command, reply);
+        else propose(command, HeapCost.of(request), reply);
+    }
+
+    private void propose(Command command, HeapCost cost, Reply reply) {
+        if (cost.bytes() == 0) {
+            proposals.propose(command, reply);
+            return;
+        }
+        var refusal = limits.reserve(cost);
+        if (refusal != null) {
+            reply.done(Outcome.refused(refusal));
+            return;
+        }
+        proposals.propose(command, outcome -> {
+            limits.release(cost);
+            reply.done(outcome);
+        });
     }
 
     /**
-     * True if there is no space for the request. {@code reply} then gets the refusal after the member has raised its NOSPACE
-     * alarm, so that a client that reads the refusal finds the alarm, too (spec MT-6).
+     * True if there is no space for the request, in the quota or on the heap. {@code reply} then gets the refusal after the member
+     * has raised its NOSPACE alarm, so that a client that reads the refusal finds the alarm, too (spec MT-6).
      */
     public boolean refusedForSpace(InternalRaftRequest request, Reply reply) {
-        var refusal = member.state().spaceRefusal(request);
+        boolean heapFull = !limits.fits(HeapCost.of(request));
+        var refusal = heapFull ? Refusal.NO_SPACE : member.state().spaceRefusal(request);
         if (refusal == null) return false;
         var outcome = Outcome.refused(refusal);
         boolean alarmMissing =
                 refusal == Refusal.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
         if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
+            if (heapFull) SpaceAlarm.logHeapFull(member);
             proposals.propose(SpaceAlarm.of(member, proposals), raised -> {
                 raisingAlarm.set(false);
                 reply.done(outcome);

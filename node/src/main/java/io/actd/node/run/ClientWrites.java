@@ -18,8 +18,8 @@ final class ClientWrites {
     /** Whether a running member has applied a write. The next write may come at any time. */
     static boolean areIn(StateMachine state) {
         return state.store().revision() > 1
-                || !state.auth().users().isEmpty()
-                || !state.auth().roles().isEmpty()
+                || !state.auth().userNames().isEmpty()
+                || !state.auth().roleNames().isEmpty()
                 || !state.leases().all().isEmpty();
     }
 
