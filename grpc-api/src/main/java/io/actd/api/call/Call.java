@@ -145,11 +145,14 @@ public final class Call implements Reply {
     public void ok(Supplier<ResponseReader> open, Reads member) {
         var memory = requestMemory;
         // The request may wait long for its executor. Once it is open, the reader accounts for it.
-        var response = new StreamedResponse(() -> {
-            try (memory) {
-                return open.get();
-            }
-        }, member.listExecutor(), false);
+        var response = new StreamedResponse(
+                () -> {
+                    try (memory) {
+                        return open.get();
+                    }
+                },
+                member.listExecutor(),
+                false);
         LongAnswer.FORGOTTEN.register(response, memory::close);
         if (!ok(response, null)) memory.close();
     }

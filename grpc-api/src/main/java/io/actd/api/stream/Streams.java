@@ -120,7 +120,8 @@ public final class Streams {
         var refusal = streamRefusal(request);
         if (refusal != null) return Source.failed(new RpcFailure(refusal));
         var memory = member.memory().of(Memory.Holder.CALLS).reserve();
-        if (!memory.tryResize(request.getSerializedSize())) return Source.failed(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
+        if (!memory.tryResize(request.getSerializedSize()))
+            return Source.failed(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
         var fresh = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();
         var read = new ReadTask() {
             @Override
@@ -137,7 +138,8 @@ public final class Streams {
         else member.linearizableRead(read);
         return Source.completionStageSource(fresh).watchTermination((ignored, terminated) -> {
             // A cancelled stream still waits for its read index.
-            CompletableFuture.allOf(fresh, terminated.toCompletableFuture()).whenComplete((done, failure) -> memory.close());
+            CompletableFuture.allOf(fresh, terminated.toCompletableFuture())
+                    .whenComplete((done, failure) -> memory.close());
             return NotUsed.getInstance();
         });
     }
