@@ -11,8 +11,11 @@ import io.actd.client.Result;
 import io.actd.client.Session;
 import io.actd.client.Store;
 import io.actd.client.StoreException;
+import io.actd.client.Watch;
 import io.actd.client.WatchListener;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +82,8 @@ final class Line {
     }
 
     /**
-     * Waits until it is this place's turn; if that fails, the place is given up.
+     * Waits until it is this place's turn; if that fails, the place is given up. Throws {@link SessionLostException}
+     * as soon as the key of the place is deleted, which may be long before the session notices a revoked lease.
      *
      * @param reader reads the places that can block {@code place}
      * @return whether the turn came in time
@@ -99,7 +103,8 @@ final class Line {
                     reached = true;
                     return true;
                 }
-                if (!awaitChange(blocking, seen.revision() + 1, Change::deleted, deadline)) return false;
+                if (!awaitAny(List.of(blocking, Keys.key(place.key())), seen.revision() + 1, Change::deleted, deadline))
+                    return false;
             }
         } catch (StoreException e) {
             throw reason(e);
@@ -115,6 +120,11 @@ final class Line {
      * @return false if the deadline passed first
      */
     boolean awaitChange(Keys keys, long from, Predicate<Change> wanted, long deadline) throws InterruptedException {
+        return awaitAny(List.of(keys), from, wanted, deadline);
+    }
+
+    private boolean awaitAny(List<Keys> ranges, long from, Predicate<Change> wanted, long deadline)
+            throws InterruptedException {
         if (deadline - System.nanoTime() <= 0) return false;
         var happened = new CompletableFuture<Boolean>();
         var listener = new WatchListener() {
@@ -133,10 +143,11 @@ final class Line {
                 happened.completeExceptionally(cause);
             }
         };
+        var watches = new ArrayList<Watch>();
         try (var loss = session.onChange(state -> {
-                    if (state == Session.State.LOST) happened.completeExceptionally(new SessionLostException());
-                });
-                var watch = store.watch(keys, from, listener)) {
+            if (state == Session.State.LOST) happened.completeExceptionally(new SessionLostException());
+        })) {
+            for (var keys : ranges) watches.add(store.watch(keys, from, listener));
             if (!session.isHeld()) throw new SessionLostException();
             return happened.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -144,6 +155,8 @@ final class Line {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StoreException known) throw known;
             throw new IllegalStateException(e);
+        } finally {
+            watches.forEach(Watch::close);
         }
     }
 }

@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.Etcd;
 import io.actd.client.Bytes;
+import io.actd.client.Keys;
 import io.actd.client.Op;
 import io.actd.client.ServerTest;
 import io.actd.client.Session;
 import io.actd.client.Settings;
 import io.actd.client.Store;
 import io.actd.testkit.Cable;
-import java.io.IOException;
+import io.actd.testkit.Etcd;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,7 +165,9 @@ class RecipesTest extends ServerTest {
     void etcdctl_shares_the_lock() throws Exception {
         var mutex = new InterProcessMutex(store, session, "shared");
         var hold = mutex.acquire();
-        var etcdctl = new ProcessBuilder(Etcd.program("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared").start();
+        var etcdctl = new ProcessBuilder(
+                        Etcd.program("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared")
+                .start();
         try (var out = etcdctl.inputReader()) {
             while (store.get(Op.get(prefix("shared/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
             assertFalse(out.ready());
@@ -499,5 +500,19 @@ class RecipesTest extends ServerTest {
             assertEquals("limit", changed.poll(30, TimeUnit.SECONDS));
             assertEquals(10, limit.get());
         }
+    }
+
+    @Test
+    void waitersKeyIsDeleted_failsAtOnce() throws Exception {
+        var line = new Line(store, session);
+        var holder = line.join("deleted/", "");
+        var place = line.join("deleted/", "");
+        Line.Ahead deleteOwnKeyAndWait = ahead -> {
+            store.when().then(Op.delete(Keys.key(place.key()))).commit();
+            return Keys.key(holder.key());
+        };
+        assertThrows(
+                SessionLostException.class,
+                () -> line.await(place, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, Line.deadline(LONG)));
     }
 }

@@ -61,7 +61,7 @@ final class ElectVerb extends Verb {
         long next = found.getHeader().getRevision() + 1;
         if (found.getKvsCount() > 0) {
             shown(found);
-            Line.awaitDeletion(remote(), found.getKvs(0).getKey(), next);
+            Line.awaitDeletion(remote(), next, found.getKvs(0).getKey());
             return;
         }
         try (var stream = remote().stream("Watch/Watch")) {

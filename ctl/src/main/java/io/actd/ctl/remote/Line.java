@@ -81,7 +81,7 @@ final class Line {
         }
     }
 
-    /** Waits until all clients before this one have left. */
+    /** Waits until all clients before this one have left. Fails as soon as its own key is deleted. */
     void awaitTurn() {
         while (true) {
             var before = RangeRequest.newBuilder()
@@ -93,18 +93,25 @@ final class Line {
                     .setLimit(1)
                     .build();
             var found = remote.call("KV/Range", before, RangeResponse.parser());
-            if (found.getKvsCount() == 0) break;
-            awaitDeletion(remote, found.getKvs(0).getKey(), found.getHeader().getRevision() + 1);
+            var own = own();
+            if (own.getKvsCount() == 0 || own.getKvs(0).getCreateRevision() != revision)
+                throw Failure.error("mutex: session is expired");
+            if (found.getKvsCount() == 0) return;
+            awaitDeletion(
+                    remote, found.getHeader().getRevision() + 1, found.getKvs(0).getKey(), key);
         }
-        if (own().getKvsCount() == 0) throw Failure.error("session expired");
     }
 
-    static void awaitDeletion(Remote remote, ByteString key, long fromRevision) {
+    /** Waits until one of the keys is deleted, or may have been. */
+    static void awaitDeletion(Remote remote, long fromRevision, ByteString... keys) {
         try (var stream = remote.stream("Watch/Watch")) {
-            var create = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(fromRevision);
-            stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+            for (var key : keys) {
+                var create = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(fromRevision);
+                stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+            }
             while (true) {
                 var next = stream.next(WatchResponse.parser(), Long.MAX_VALUE);
+                if (next != null && !next.getCancelReason().isEmpty()) throw Failure.error(next.getCancelReason());
                 if (next == null || next.getCanceled()) return; // the caller reads the queue again
                 if (next.getEventsList().stream().anyMatch(event -> event.getType() == Event.EventType.DELETE)) return;
             }

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.actd.node.Actd;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
@@ -12,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
@@ -142,6 +147,23 @@ class ActdctlTest {
                         .exitCode());
         assertTrue(Files.readString(seen).matches("l/[0-9a-f]+\n"));
         assertEquals(3, tool.run("lock", "l", "--", "sh", "-c", "exit 3").exitCode());
+    }
+
+    @Test
+    void lock_waitersKeyIsDeleted_failsAtOnce() throws Exception {
+        tool.run("put", "l2/holder", "");
+        var waiter = new FutureTask<>(() -> tool.run("lock", "l2", "--", "true"));
+        Thread.ofPlatform().daemon().start(waiter);
+        // From "l2/0" to "l2/g": the keys that are named by a lease.
+        var delete = HttpRequest.newBuilder(URI.create(tool.endpoint() + "/v3/kv/deleterange"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"bDIvMA==\",\"range_end\":\"bDIvZw==\"}"))
+                .build();
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            while (!waiter.isDone()
+                    && !http.send(delete, BodyHandlers.ofString()).body().contains("deleted")) {}
+        }
+        assertTrue(waiter.get(30, TimeUnit.SECONDS).err().contains("mutex: session is expired"));
     }
 
     @Test
