@@ -81,8 +81,12 @@ public final class Streams {
     private Source<LeaseKeepAliveResponse, NotUsed> keepAlive(
             Source<LeaseKeepAliveRequest, NotUsed> in, Caller caller) {
         return in.statefulMap(
-                        () -> openKeepAlive(caller),
+                        () -> new KeepAliveStream(
+                                budget.openKeepAlive(caller.address()), CompletableFuture.completedStage(null)),
                         (stream, request) -> {
+                            // Not when the stream starts: Pekko logs a failure there as an error, which is slow.
+                            if (!stream.memory().growTo(OpenCallBudget.STREAM_BYTES))
+                                throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
                             var response = onceKnown(caller, request.getID()).thenCompose(id -> renewed(id, caller));
                             return Pair.create(new KeepAliveStream(stream.memory(), response), response);
                         },
@@ -96,12 +100,6 @@ public final class Streams {
     }
 
     private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
-
-    private KeepAliveStream openKeepAlive(Caller caller) {
-        var memory = budget.openKeepAlive(caller.address());
-        if (!memory.growTo(OpenCallBudget.STREAM_BYTES)) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
-        return new KeepAliveStream(memory, CompletableFuture.completedStage(null));
-    }
 
     private CompletionStage<LeaseKeepAliveResponse> renewed(long leaseId, Caller caller) {
         var refusal = access.refusal(caller, checks -> checks.writeAll(leaseId));
