@@ -2,6 +2,8 @@ package io.actd.api.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.actd.environment.Memory;
+import io.actd.protocol.Refusal;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.util.Queue;
@@ -14,12 +16,19 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * stream.
  */
 final class AuditedStream {
+    private static final int SMALL_BYTES = 512;
+
+    /** An entry retains its request, which has so many bytes. */
+    private record Unanswered(Audit.Entry entry, int bytes) {}
+
     private final Audit audit;
     private final MethodDescriptor method;
     private final Caller caller;
-    private final Queue<Audit.Entry> unanswered = new ConcurrentLinkedQueue<>();
+    private final Memory.Reservation memory;
+    private final Queue<Unanswered> unanswered = new ConcurrentLinkedQueue<>();
 
-    AuditedStream(Audit audit, MethodDescriptor method, Caller caller) {
+    AuditedStream(Audit audit, MethodDescriptor method, Caller caller, Memory.Share calls) {
+        this.memory = calls.reserve();
         this.audit = audit;
         this.method = method;
         this.caller = caller;
@@ -29,7 +38,10 @@ final class AuditedStream {
     <Q extends Message> CompletionStage<Q> received(Q request) {
         boolean makesNone = request instanceof WatchRequest watch && !watch.hasCreateRequest();
         var entry = makesNone ? null : audit.begin(method, request, caller);
-        if (entry != null) unanswered.add(entry);
+        if (entry != null) {
+            unanswered.add(new Unanswered(entry, request.getSerializedSize()));
+            if (!resize(request.getSerializedSize())) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        }
         return audit.room().thenApply(room -> request);
     }
 
@@ -44,11 +56,20 @@ final class AuditedStream {
     }
 
     private void next(GrpcStatus status, Message response) {
-        var entry = unanswered.poll();
-        if (entry != null) entry.ended(status, response);
+        var request = unanswered.poll();
+        if (request == null) return;
+        resize(-request.bytes());
+        request.entry().ended(status, response);
+    }
+
+    /** Ordinary requests are not counted, so that a keep-alive never fails because of other calls. */
+    private synchronized boolean resize(int bytes) {
+        return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
     }
 
     void ended(GrpcStatus status) {
-        for (var entry = unanswered.poll(); entry != null; entry = unanswered.poll()) entry.ended(status, null);
+        memory.close();
+        for (var request = unanswered.poll(); request != null; request = unanswered.poll())
+            request.entry().ended(status, null);
     }
 }

@@ -101,7 +101,7 @@ public final class CallChain {
             counters.handled(refusal.code(), mark);
             throw new RpcFailure(refusal);
         }
-        var audited = audit == null ? null : new AuditedStream(audit, method.descriptor(), caller);
+        var audited = audit == null ? null : new AuditedStream(audit, method.descriptor(), caller, calls);
         var counted = (audited == null ? requests : requests.mapAsync(1, audited::received)).map(request -> {
             counters.received(request.getSerializedSize());
             return request;
