@@ -43,7 +43,9 @@ class LargeValuesTest {
             var outcomes = answers.stream().map(TestMember::answered).toList();
             assertTrue(outcomes.stream().anyMatch(Outcome.Ok.class::isInstance));
             var refused = Outcome.refused(Refusal.TOO_MANY_REQUESTS);
-            assertTrue(outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Ok || outcome.equals(refused)));
+            assertTrue(
+                    outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Ok || outcome.equals(refused)),
+                    outcomes::toString);
         }
     }
 

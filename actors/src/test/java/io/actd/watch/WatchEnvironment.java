@@ -137,7 +137,8 @@ final class WatchEnvironment implements AutoCloseable {
         changes.accept(txn);
         var events = List.copyOf(txn.events());
         long revision = txn.end();
-        if (!events.isEmpty()) unpublished.add(new RevisionEvents(revision, events));
+        if (txn.changed())
+            unpublished.add(events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events));
         if (publishing) publish();
         return revision;
     }

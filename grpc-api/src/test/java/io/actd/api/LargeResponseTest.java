@@ -75,6 +75,8 @@ class LargeResponseTest {
                 .addSuccess(range)
                 .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DELETE_ALL))
                 .addSuccess(range)
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setKey(bytes("other"))))
                 .build());
         assertEquals(before, response.getResponses(0).getResponseRange().getKvsList());
         assertEquals(before, response.getResponses(1).getResponseDeleteRange().getPrevKvsList());

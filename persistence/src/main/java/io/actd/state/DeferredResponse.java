@@ -37,12 +37,16 @@ public final class DeferredResponse {
         }
     }
 
-    /** Whether these reads together cost at most {@link #SMALL_BYTES}. Visits a bounded part of the index. */
+    /** Whether the reads cost at most {@link #SMALL_BYTES} together, apart from the first single key. Visits a bounded part of the index. */
     static boolean isSmall(MvccStore store, List<? extends @Nullable Read> reads) {
         long left = SMALL_BYTES;
+        boolean singleKey = false;
         for (var read : reads) {
-            if (read == null) continue;
-            // A count reads no rows, but may visit each key.
+            if (read == null || read.request().getCountOnly()) continue;
+            if (!singleKey && read.range().isSingle()) {
+                singleKey = true;
+                continue;
+            }
             left -= store.readCost(read.range(), read.revision(), RangeAssembler.fetchLimit(read.request()), left)
                     .bytes();
             if (left < 0) return false;
@@ -95,6 +99,11 @@ public final class DeferredResponse {
             if (read != null) oldest = Math.min(oldest, read.revision().complete());
         }
         return new ResponseReader(store, oldest, skeleton, reads, memory);
+    }
+
+    /** Whether the response is small enough for {@link #readAll}. */
+    public boolean isSmall() {
+        return isSmall(store, reads);
     }
 
     /** Reads the whole response into memory without a limit, so only for one that is known to be small. Blocking I/O. */

@@ -94,7 +94,7 @@ class ResponseReaderTest {
     void singleKeysOfATxn_addUpToALongRead() {
         try (var machine = new Machine()) {
             machine.put("k", LARGE);
-            var txn = TxnRequest.newBuilder().addSuccess(op(get("k")));
+            var txn = TxnRequest.newBuilder().addSuccess(op(get("k"))).addSuccess(op(get("k")));
             assertFalse(machine.state().isLong(txn.build()));
             assertTrue(machine.state()
                     .isLong(txn.addSuccess(op(get("k")))
@@ -110,6 +110,20 @@ class ResponseReaderTest {
             machine.delete(deleteAll());
             assertFalse(machine.state().isLong(everything().build()));
             assertTrue(machine.state().isLong(everything().setRevision(4).build()));
+        }
+    }
+
+    /** The transaction of a lock counts the whole queue. */
+    @Test
+    void oneLargeKeyAndACount_isSmall_butTheirRangeIsNot() {
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
+            var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));
+            assertFalse(machine.state()
+                    .isLong(txn.clone()
+                            .addSuccess(op(everything().setCountOnly(true)))
+                            .build()));
+            assertTrue(machine.state().isLong(txn.addSuccess(op(everything())).build()));
         }
     }
 

@@ -112,10 +112,7 @@ public final class Proposer {
             reply.done(Outcome.refused(refusal));
             return;
         }
-        proposals.propose(command, outcome -> {
-            limits.release(cost);
-            reply.done(outcome);
-        });
+        proposals.propose(command, reply.after(() -> limits.release(cost)));
     }
 
     /**
