@@ -109,7 +109,9 @@ abstract sealed class KeyNode {
             int at = search(key);
             var newEntries = at >= 0 ? entries.replaced(at, key, history) : entries.inserted(~at, key, history);
             long was = at >= 0 ? history(at).createRevision() : 0;
-            if (was == firstCreated || (was != 0 && was == lastCreated)) return counted(newEntries);
+            boolean wasBound = was == firstCreated || (was != 0 && was == lastCreated);
+            // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
+            if (wasBound && (at + 1 == size() || history(at + 1).createRevision() != was)) return counted(newEntries);
             boolean comes = history.isLive();
             return new Leaf(
                     newEntries,

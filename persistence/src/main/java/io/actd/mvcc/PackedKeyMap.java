@@ -34,6 +34,11 @@ public final class PackedKeyMap {
     private volatile long size;
     private volatile long heapBytes;
 
+    // Where the last change was. Keys often come in ascending order, and the search for the next one begins there.
+    private byte[] lastBlock = LOWEST;
+    private byte[] lastKey = LOWEST;
+    private int lastStart;
+
     /** The number of entries. */
     public long size() {
         return size;
@@ -44,18 +49,22 @@ public final class PackedKeyMap {
         return heapBytes;
     }
 
-    /** Sets the value of a key, or removes the key if the value is 0. Returns the previous value, 0 if there was none. */
+    /** Sets the value of a key, or removes the key if the value is 0. Returns the previous value, 0 if there was none. The array must not be modified afterwards. */
     public synchronized long put(byte[] key, long value) {
         var block = blocks.floorEntry(key);
         if (block == null) block = Map.entry(LOWEST, emptyBlock(value));
         var cursor = new Cursor(block);
+        if (cursor.block == lastBlock && Arrays.compareUnsigned(key, lastKey) >= 0) cursor.end = lastStart;
         boolean found = cursor.seek(key);
         long previous = found ? cursor.value : 0;
         if (value == previous) return previous;
         var entry = value == 0 ? LOWEST : encode(cursor.base, key, value ^ cursor.baseValue);
-        var changed = spliced(block.getValue(), cursor.start, found ? cursor.in.position() : cursor.start, entry);
+        var changed = spliced(block.getValue(), cursor.start, found ? cursor.end : cursor.start, entry);
         if (changed.length > MAX_BLOCK_BYTES) split(cursor.base, changed);
         else store(cursor.base, changed);
+        lastBlock = changed;
+        lastKey = key;
+        lastStart = cursor.start;
         long before = size;
         size = before + (found ? 0 : 1) - (value == 0 ? 1 : 0);
         return previous;
@@ -148,7 +157,9 @@ public final class PackedKeyMap {
     private static final class Cursor {
         final byte[] base;
         final long baseValue;
-        final ByteBuffer in;
+        final byte[] block;
+        /** Offset behind the current entry. */
+        int end = Long.BYTES;
         /** Offset of the current entry; the block's length after the last one. */
         int start;
 
@@ -159,19 +170,30 @@ public final class PackedKeyMap {
 
         Cursor(Map.Entry<byte[], byte[]> block) {
             this.base = block.getKey();
-            this.in = ByteBuffer.wrap(block.getValue());
-            this.baseValue = in.getLong();
+            this.block = block.getValue();
+            this.baseValue = ByteBuffer.wrap(this.block).getLong();
         }
 
         boolean next() {
-            start = in.position();
-            if (!in.hasRemaining()) return false;
-            shared = (int) number(in);
-            int suffixBytes = (int) number(in);
-            suffixStart = in.position();
+            start = end;
+            if (end == block.length) return false;
+            shared = (int) number();
+            int suffixBytes = (int) number();
+            suffixStart = end;
             suffixEnd = suffixStart + suffixBytes;
-            value = number(in.position(suffixEnd)) ^ baseValue;
+            end = suffixEnd;
+            value = number() ^ baseValue;
             return true;
+        }
+
+        private long number() {
+            byte next = block[end++];
+            long number = next & 0x7f;
+            for (int shift = 7; next < 0; shift += 7) {
+                next = block[end++];
+                number |= (next & 0x7fL) << shift;
+            }
+            return number;
         }
 
         /** Moves to the first entry that is not less than {@code key}; true if it is that key. */
@@ -181,7 +203,7 @@ public final class PackedKeyMap {
                 // Of two keys that are not less than the base, the one that differs from it earlier is greater.
                 int order = shared != keyShared
                         ? keyShared - shared
-                        : Arrays.compareUnsigned(in.array(), suffixStart, suffixEnd, key, shared, key.length);
+                        : Arrays.compareUnsigned(block, suffixStart, suffixEnd, key, shared, key.length);
                 if (order >= 0) return order == 0;
             }
             return false;
@@ -189,7 +211,7 @@ public final class PackedKeyMap {
 
         byte[] key() {
             var key = Arrays.copyOf(base, shared + suffixEnd - suffixStart);
-            in.get(suffixStart, key, shared, suffixEnd - suffixStart);
+            System.arraycopy(block, suffixStart, key, shared, suffixEnd - suffixStart);
             return key;
         }
     }

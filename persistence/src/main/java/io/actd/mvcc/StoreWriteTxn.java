@@ -22,8 +22,6 @@ final class StoreWriteTxn implements WriteTxn {
     /** Above this, the rows are moved from the write buffer to the engine. */
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
 
-    private static final int KEYS_PER_CURSOR = 256;
-
     private final MvccStore store;
     private final KeyIndex index;
     private final RangeReader reader;
@@ -121,8 +119,7 @@ final class StoreWriteTxn implements WriteTxn {
         checkOpen();
         deletes++;
         int before = nextSub;
-        var keys = index.slice(range).ascending();
-        while (keys.next()) {
+        for (var keys = index.slice(range).ascending(); keys.next(); ) {
             if (!keys.history().isLive()) continue;
             var indexKey = keys.key();
             var key = ByteString.copyFrom(indexKey);
@@ -135,9 +132,6 @@ final class StoreWriteTxn implements WriteTxn {
                     Event.EventType.DELETE,
                     Pairs.deleted(key, main));
             deleted.accept(key);
-            // A cursor retains the version of the index at which it began, so it is renewed.
-            if (!range.isSingle() && sub % KEYS_PER_CURSOR == 0)
-                keys = index.slice(range.after(key)).ascending();
         }
         return (long) nextSub - before;
     }
