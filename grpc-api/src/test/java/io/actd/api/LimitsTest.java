@@ -304,7 +304,9 @@ class LimitsTest {
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
                 // The command was carried out, and only its answer is lost.
-                assertEquals("UNAVAILABLE etcdserver: request timed out", LiveServer.refusal(() -> calls.put(large)));
+                assertEquals(
+                        "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
+                        LiveServer.refusal(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
             }
             await("memory", () -> replies.heldBytes() == 0);
