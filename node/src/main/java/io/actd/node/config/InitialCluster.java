@@ -84,18 +84,17 @@ public final class InitialCluster {
 
     /**
      * Checks the flags of the first start after a restore. Flags that name a single member claim nothing about a cluster, so they
-     * are accepted, as in etcd.
+     * are accepted, as in etcd. So are flags that name only some of the restored members, as those of a cluster that has grown.
      *
-     * @throws ConfigException if the flags name several members, and the restore was made for other members or for another of them
+     * @throws ConfigException if the flags name several members, and the restore lacks one of them or was made for another of them
      */
     public static void checkRestored(NodeConfig config, Marker.Members restored) throws ConfigException {
         var flags = new InitialCluster(config);
         if (flags.urlsByName.size() < 2 || config.founding().forceNew()) return;
         var own = flags.urlsByName.getOrDefault(config.name(), config.places().advertisedPeers());
-        boolean same = flags.urlsByName.size() == restored.peerUrls().size()
-                && samePlaces(restored.ownUrls(), own)
-                && restored.peerUrls().values().stream().allMatch(urls -> flags.urlsByName.values().stream()
-                        .anyMatch(given -> samePlaces(urls, given)));
+        boolean same = samePlaces(restored.ownUrls(), own)
+                && flags.urlsByName.values().stream().allMatch(given -> restored.peerUrls().values().stream()
+                        .anyMatch(urls -> samePlaces(urls, given)));
         if (same) return;
         throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
                 + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags

@@ -138,10 +138,9 @@ final class Arrival {
         var from = next.from();
         switch (next.answer()) {
             case NotReady notReady -> peers.responded(from.text(), 0);
-            case Starting starting -> {
-                var history = starting.history();
-                peers.responded(from.text(), isOwnCluster(from, starting.clusterId(), history) ? history.id() : 0);
-            }
+            // Whether its cluster has this member's URLs is not known yet, so it counts whatever its cluster ID.
+            case Starting starting ->
+                peers.responded(from.text(), starting.history().id());
             case Founder other -> {
                 peers.responded(from.text(), 0);
                 if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
@@ -170,7 +169,9 @@ final class Arrival {
     private @Nullable Arrived onDescribed(Url from, Described described) throws StartException {
         var running = described.cluster();
         if (!isOwnCluster(from, running.id(), running.history())) {
-            peers.responded(from.text(), 0);
+            // A restore with other flags changes the cluster ID. A cluster that has this member's URLs may hold the
+            // real data.
+            peers.responded(from.text(), cluster.self(running) == null ? 0 : running.historyId());
             return null;
         }
         peers.responded(from.text(), running.historyId());

@@ -118,7 +118,9 @@ final class SecondBootstrapWatch {
                         "local-history", MemberIds.hex(member.disk().history().id()))
                 .addKeyValue("remote-history", MemberIds.hex(described.cluster().historyId()))
                 .addKeyValue("remote-peer-url", from)
-                .log("this member has bootstrapped a cluster that exists already; it stops serving clients");
+                .log(
+                        "this member has bootstrapped a cluster that exists already; it stops serving clients. If a new cluster was"
+                                + " intended, stop the old members and start with an empty data directory");
         try {
             Marker.SUPERSEDED.write(environment, config.dataDir(), members(described.cluster(), ownUrls(member)));
             detected.complete(null);
@@ -150,9 +152,11 @@ final class SecondBootstrapWatch {
             throw new StartException("this member was started with an empty data directory and bootstrapped a cluster "
                     + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "
                     + "no clients and keeps its data. To rejoin, move " + config.dataDir()
+                    + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
                     + " aside and start this member with --initial-cluster=" + existing.initialCluster()
                     + " --initial-cluster-state=existing. To read the writes, start a member on the moved directory "
-                    + "with --force-new-cluster and other ports");
+                    + "with --force-new-cluster and other ports. To continue with this member's data instead, stop the others and start it "
+                    + "once with --force-new-cluster");
         }
         try {
             return config.joining(Url.parseMap(existing.initialCluster()));

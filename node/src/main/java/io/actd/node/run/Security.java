@@ -2,7 +2,7 @@ package io.actd.node.run;
 
 import io.actd.api.auth.LoginConfig;
 import io.actd.api.auth.Tokens;
-import io.actd.door.Reads;
+import io.actd.member.MemberApi;
 import io.actd.node.config.Logins;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.BadValueException;
@@ -88,18 +88,22 @@ record Security(
     }
 
     /**
-     * The hosts of the members, from the flags and, once it is known, from the membership. Empty, which admits any host, if neither
-     * names another member: this member may have lost its disk, and only the hosts that it has forgotten can tell it so.
+     * The hosts of the members, from the flags and, once it is known, from the membership. Empty, which admits any host, if this
+     * member has bootstrapped its cluster and neither names another member: it may have lost its disk, and only the hosts that it has forgotten can tell it so.
      *
      * @param member null before the store is open
      */
-    static Set<String> memberHosts(NodeConfig config, @Nullable Reads member) {
+    static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
         if (config.security().anyPeerHost()) return Set.of();
         var hosts = new HashSet<String>();
         config.founding().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
         var members =
                 member == null ? List.<Member>of() : member.state().members().all();
-        if (members.size() < 2 && config.founding().initialCluster().size() < 2) return Set.of();
+        boolean bootstrapped =
+                member != null && !member.disk().history().founders().isEmpty();
+        if (bootstrapped
+                && members.size() < 2
+                && config.founding().initialCluster().size() < 2) return Set.of();
         for (var other : members) {
             for (var url : other.getPeerURLsList()) {
                 try {

@@ -68,6 +68,7 @@ class InitialClusterTest {
         var restored = new Marker.Members("a", urls);
         checkRestored(restored, "--name=a", THREE, "--initial-cluster-token=other");
         checkRestored(restored, "--name=a");
+        checkRestored(restored, "--name=a", "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2");
         checkRestored(restored, "--name=b", THREE, "--force-new-cluster");
         assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=b", THREE));
         assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=a", THREE.replace(":3", ":4")));

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.identity.History;
 import io.actd.join.ClusterDirectory;
 import io.actd.join.ClusterEnquiry;
+import io.actd.join.JoinMessage;
 import io.actd.join.JoinMessage.ClusterAnswer;
 import io.actd.join.JoinMessage.ClusterQuestion;
 import io.actd.join.JoinMessage.Described;
@@ -70,8 +71,12 @@ class ArrivalTest {
     }
 
     private Arrival arrival(String others) throws Exception {
+        return arrival(others, "existing");
+    }
+
+    private Arrival arrival(String others, String state) throws Exception {
         var flags =
-                List.of("--name=b", "--initial-cluster=" + others + ",b=" + OWN, "--initial-cluster-state=existing");
+                List.of("--name=b", "--initial-cluster=" + others + ",b=" + OWN, "--initial-cluster-state=" + state);
         var initial = InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
         return new Arrival(initial, new ClusterEnquiry(joining.system()), 5, true);
     }
@@ -116,6 +121,23 @@ class ArrivalTest {
         var settled = new FutureTask<>(arrival::settle);
         Thread.startVirtualThread(settled);
         return settled;
+    }
+
+    @Test
+    void restoreHasChangedTheClusterId_theOldClusterStillCounts() throws Exception {
+        var restored = new Peer(running);
+        var old = new Peer(third);
+        var arrival = arrival("a=" + url(running) + ",c=" + url(third), "new");
+        long idOfTheFlags = ((JoinMessage.Founder) arrival.answer()).clusterId();
+        var members = described(0xaa, Map.of()).cluster().members();
+        var backup = new RunningCluster(idOfTheFlags, "", members, History.forced(0xaa, 0), Map.of());
+        restored.response.set(new Described(backup, false, false, false, 0));
+        old.response.set(described(0xbb, Map.of()));
+        var settled = settle(arrival);
+        old.awaitMoreRequests();
+        restored.awaitMoreRequests();
+        assertFalse(settled.isDone());
+        settled.cancel(true);
     }
 
     @Test
