@@ -75,8 +75,11 @@ class ArrivalTest {
     }
 
     private Arrival arrival(String others, String state) throws Exception {
-        var flags =
-                List.of("--name=b", "--initial-cluster=" + others + ",b=" + OWN, "--initial-cluster-state=" + state);
+        var flags = List.of(
+                "--name=b",
+                "--initial-cluster=" + others + ",b=" + OWN,
+                "--initial-advertise-peer-urls=" + OWN,
+                "--initial-cluster-state=" + state);
         var initial = InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
         return new Arrival(initial, new ClusterEnquiry(joining.system()), 5, true);
     }
