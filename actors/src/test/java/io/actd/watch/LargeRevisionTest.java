@@ -113,6 +113,16 @@ class LargeRevisionTest {
     }
 
     @Test
+    void watchFromTheCompactedRevision_getsItsDeletions() {
+        fill(10_000, 1);
+        long revision = deleteAll();
+        environment.compact(revision);
+        environment.removeCompacted();
+        client.created(watch("k", "l").setStartRevision(revision));
+        assertDeletions(10_000, 0, client.next().getEventsList());
+    }
+
+    @Test
     void compactionBetweenFragments_waitsForThem() {
         fill(100, 10_000);
         client.created(watch("k", "l").setPrevKv(true).setFragment(true));

@@ -336,7 +336,7 @@ abstract sealed class KeyHistory {
 
     /**
      * The history after a compaction (spec FM-67): this object if all of it stays, null if nothing does. A tombstone at exactly that
-     * revision keeps its row for watches, which do not use the index. Otherwise "delete, then compact" would free no memory.
+     * revision keeps its row for watches, which then do not use the index. Otherwise "delete, then compact" would free no memory.
      */
     final @Nullable KeyHistory compacted(long revision) {
         int newest = find(revision);

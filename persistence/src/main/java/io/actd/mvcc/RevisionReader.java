@@ -126,7 +126,8 @@ public final class RevisionReader implements AutoCloseable {
                 last = Math.max(last, history.sub(at));
             }
         }
-        return new Span(first, last);
+        // A compaction at this very revision keeps the rows of its deletions, but removes them from the index.
+        return source.compactedRevision().getAsLong() >= revision ? new Span(0, END - 1) : new Span(first, last);
     }
 
     /** The events of these changes, with {@code prev_kv} if the reader was opened for that. */
