@@ -263,11 +263,16 @@ public final class StateMachine implements AutoCloseable {
         return retrying(state -> state.executor.txns().read(request).open(memory));
     }
 
-    /** Answers a read-only Txn that is not {@link #isLong(TxnRequest) long} from the present state, at one revision (spec TX-17). */
+    /**
+     * Answers a read-only Txn from the present state, at one revision (spec TX-17). {@link Refusal#TOO_MANY_REQUESTS} if it is {@link
+     * #isLong(TxnRequest) long}, which a write can make it after that check.
+     */
     public Outcome readOnlyTxn(TxnRequest request) {
         try {
-            return Outcome.ok(
-                    retrying(state -> state.executor.txns().read(request).readAll()));
+            return retrying(state -> {
+                var response = state.executor.txns().read(request);
+                return response.isSmall() ? Outcome.ok(response.readAll()) : Outcome.refused(Refusal.TOO_MANY_REQUESTS);
+            });
         } catch (RequestException e) {
             return Outcome.refused(e.refusal());
         } catch (BackendClosed e) {

@@ -104,6 +104,18 @@ class ResponseReaderTest {
     }
 
     @Test
+    void txnThatHasBecomeLong_isNotReadWhole() {
+        try (var machine = new Machine()) {
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 128; i++) txn.addSuccess(op(get("k")));
+            assertFalse(machine.state().isLong(txn.build()));
+            machine.put("k", LARGE);
+            assertEquals(
+                    Outcome.refused(Refusal.TOO_MANY_REQUESTS), machine.state().readOnlyTxn(txn.build()));
+        }
+    }
+
+    @Test
     void rangeAtAnOldRevision_isLongByWhatItReadsThere() {
         try (var machine = new Machine()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE);

@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.api.call.GrpcStatus;
+import io.actd.api.call.NestedMessages;
 import io.actd.api.call.RpcFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ final class JsonReader {
             .build();
 
     private final JsonParser in;
+    private final NestedMessages nested = new NestedMessages();
 
     private JsonReader(JsonParser in) {
         this.in = in;
@@ -133,6 +135,7 @@ final class JsonReader {
         return switch (field.getJavaType()) {
             case MESSAGE -> {
                 if (token != JsonToken.START_OBJECT) throw wrong(field);
+                nested.add();
                 var inner = message.newBuilderForField(field);
                 fields(inner);
                 yield inner.build();

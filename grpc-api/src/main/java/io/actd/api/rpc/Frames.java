@@ -2,11 +2,11 @@ package io.actd.api.rpc;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.actd.api.call.GrpcStatus;
+import io.actd.api.call.NestedMessages;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.call.StreamEncoding;
 import io.actd.protocol.api.WatchResponse;
@@ -83,12 +83,15 @@ public final class Frames {
     /** Copies every field out of the array, so that a single key does not keep the memory of a whole request. */
     public static <Q extends MessageLite> Q parse(Parser<Q> parser, byte[] bytes, int offset, int length) {
         try {
+            if (NestedMessages.mayExceed(length) && parser.parseFrom(new byte[0]) instanceof Message empty) {
+                NestedMessages.check(empty.getDescriptorForType(), CodedInputStream.newInstance(bytes, offset, length));
+            }
             var in = CodedInputStream.newInstance(bytes, offset, length);
             in.setRecursionLimit(RECURSION_LIMIT);
             var message = parser.parseFrom(in);
             in.checkLastTagWas(0);
             return message;
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             throw new RpcFailure(GrpcStatus.internal("grpc: error unmarshalling request: " + e.getMessage()));
         }
     }

@@ -27,6 +27,11 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
 
         boolean isLong(StateMachine state);
 
+        /** The revision that the request names for its whole response; 0 or less for the newest. */
+        default long revision() {
+            return 0;
+        }
+
         Outcome read(StateMachine state);
 
         ResponseReader open(StateMachine state, Memory.Share memory);
@@ -40,7 +45,12 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
 
         @Override
         public boolean isLong(StateMachine state) {
-            return state.isLong(request) && state.store().refusalAt(request.getRevision()) == null;
+            return state.isLong(request);
+        }
+
+        @Override
+        public long revision() {
+            return request.getRevision();
         }
 
         @Override
@@ -79,7 +89,13 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
     @Override
     public void run() {
         if (!query.isLong(member.state())) new StateRead(call, this::read, metrics::ranged).run();
-        else if (!access.refuses(call, query::permitted)) call.ok(this::open, member);
+        else if (!access.refuses(call, query::permitted)) stream();
+    }
+
+    private void stream() {
+        var refusal = member.state().store().refusalAt(query.revision());
+        if (refusal == null) call.ok(this::open, member);
+        else call.refuse(refusal);
     }
 
     private Outcome read() {

@@ -130,6 +130,15 @@ public final class LargeRequests {
                 () -> send(100, i -> AuthRoleAddRequest.newBuilder()
                         .setName(random.nextLong() + "r".repeat(1_000_000))
                         .build()));
+        kinds.put("txns with too many operations", () -> {
+            var txn = txn(20, i -> op(RangeRequest.newBuilder().setKey(bytes("k"))));
+            for (int depth = 0; depth < 3; depth++) {
+                var inner = op(txn);
+                txn = txn(21, i -> inner);
+            }
+            var request = txn.build();
+            send(10, i -> request);
+        });
         kinds.put("lease with many keys", this::revokeManyKeys);
         kinds.put("hash", () -> send(2, i -> HashKVRequest.getDefaultInstance()));
         return kinds;
