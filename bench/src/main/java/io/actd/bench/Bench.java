@@ -21,7 +21,10 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--actd", description = "actd's launcher (default: ${DEFAULT-VALUE})", defaultValue = "bin/actd")
     private String actd = "";
 
-    @Option(names = "--etcd", description = "etcd's binary, which bench/get-etcd builds (default: ${DEFAULT-VALUE})", defaultValue = "target/etcd-3.7.1/etcd")
+    @Option(
+            names = "--etcd",
+            description = "etcd's binary, which bench/get-etcd builds (default: ${DEFAULT-VALUE})",
+            defaultValue = "target/etcd-3.7.1/etcd")
     private String etcd = "";
 
     @Option(names = "--members", description = "of each cluster (default: ${DEFAULT-VALUE})")

@@ -30,7 +30,8 @@ final class Refusals {
             "etcdserver: revision of auth store is old",
             "etcdserver: user name is empty");
 
-    private static final String RESPONSE_DROPPED = "etcdserver: the write was applied, but its response could not be sent";
+    private static final String RESPONSE_DROPPED =
+            "etcdserver: the write was applied, but its response could not be sent";
 
     private Refusals() {}
 
@@ -38,7 +39,8 @@ final class Refusals {
         String text = plain(text(status));
         if (NOT_BEGUN.contains(text)) return Next.ELSEWHERE;
         if (WITHOUT_TOKEN.contains(text)) return Next.LOGIN;
-        if (text.equals(RESPONSE_DROPPED)) return Next.UNKNOWN; // a plain StoreException would mean that nothing was done
+        if (text.equals(RESPONSE_DROPPED))
+            return Next.UNKNOWN; // a plain StoreException would mean that nothing was done
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Next.UNKNOWN;
             case UNKNOWN -> status.getDescription() == null ? Next.UNKNOWN : Next.REFUSED;

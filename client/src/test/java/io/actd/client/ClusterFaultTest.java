@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.Etcd;
 import io.actd.client.Call.Effect;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.MoveLeaderResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -134,9 +134,7 @@ class ClusterFaultTest {
     }
 
     private void start(Target target) throws IOException {
-        var program = target == Target.ACTD
-                ? System.getProperty("actd.command", "../bin/actd")
-                : Etcd.program("etcd");
+        var program = target == Target.ACTD ? System.getProperty("actd.command", "../bin/actd") : Etcd.program("etcd");
         var peers = new ArrayList<String>();
         for (int i = 0; i < 3; i++) peers.add("http://127.0.0.1:" + Ports.free());
         var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);

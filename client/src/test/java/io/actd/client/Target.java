@@ -1,7 +1,7 @@
 package io.actd.client;
 
-import io.actd.testkit.Etcd;
 import io.actd.node.Actd;
+import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Assumptions;
 
 /** The servers for tests of the client: a member of actd in this JVM, and a process of etcd. */
 public enum Target {
@@ -64,9 +63,9 @@ public enum Target {
         var command = new ArrayList<>(List.of(Etcd.program("etcd")));
         flags.forEach((name, value) -> command.add("--" + name + "=" + value));
         var process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(dir.resolve("etcd.log").toFile())
-                    .start();
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("etcd.log").toFile())
+                .start();
         while (process.isAlive() && !answers(url)) LockSupport.parkNanos(1_000_000);
         return new Server() {
             @Override

@@ -1,7 +1,7 @@
 package io.actd.ctl.remote;
 
-import io.actd.testkit.Ports;
 import io.actd.node.Actd;
+import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.util.Map;
 
