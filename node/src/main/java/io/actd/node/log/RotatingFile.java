@@ -17,12 +17,16 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A log file that is put aside as {@code name-<time>.ext} before it outgrows its size (spec OP-87). One write is one
  * line; a line never straddles two files. Used under the appender's lock.
+ *
+ * <p>Logback's rolling appenders cannot replace it. They do not report write errors to the caller, which {@link AuditFile} needs;
+ * they limit backups by age or by number (at most 21), where etcd's flag limits both; and an embedded member has no Logback.
  */
 final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
@@ -142,12 +146,10 @@ final class RotatingFile extends OutputStream {
     }
 
     private List<Path> backups() throws IOException {
+        var backup = Pattern.compile(
+                Pattern.quote(stem()) + "-[-0-9]{10}T[-0-9]{8}\\.[0-9]{3}" + Pattern.quote(extension()) + "(\\.gz)?");
         try (var files = Files.list(file.toAbsolutePath().getParent())) {
-            return files.filter(f -> {
-                        var name = f.getFileName().toString();
-                        return name.startsWith(stem() + "-")
-                                && (name.endsWith(extension()) || name.endsWith(extension() + ".gz"));
-                    })
+            return files.filter(f -> backup.matcher(f.getFileName().toString()).matches())
                     .sorted(Comparator.comparing(Path::toString).reversed())
                     .toList();
         }

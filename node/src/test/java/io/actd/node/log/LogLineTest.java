@@ -140,6 +140,16 @@ class LogLineTest {
         }
     }
 
+    @Test
+    void rotation_keepsOtherFilesWithTheSamePrefix() throws IOException {
+        var others = List.of(dir.resolve("actd-audit.log"), dir.resolve("actd-audit-2026-01-01T00-00-00.000.log"));
+        for (var other : others) Files.createFile(other);
+        try (var out = new RotatingFile(dir.resolve("actd.log"), new LogSettings.Rotation(0, 0, 1, false, false))) {
+            for (var i = 0; i < 3; i++) out.write('x');
+        }
+        assertTrue(others.stream().allMatch(Files::exists));
+    }
+
     @Test // OP-88
     void dev_null_discards_everything() throws IOException {
         var file = dir.resolve("actd.log");
