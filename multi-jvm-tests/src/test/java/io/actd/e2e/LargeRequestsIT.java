@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a 256 MiB
  * container. {@code -Dstories.seed=N} chooses another order, {@code -Dstories.scale=N} runs N rounds.
  */
+@Tag("soak")
 @Isolated
 class LargeRequestsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

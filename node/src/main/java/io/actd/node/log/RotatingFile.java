@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log file that is put aside as {@code name-<time>.ext} before it outgrows its size (spec OP-87). One write is one
  * line; a line never straddles two files. Used under the appender's lock.
- *
- * <p>Logback's rolling appenders cannot replace it. They do not report write errors to the caller, which {@link AuditFile} needs;
- * they limit backups by age or by number (at most 21), where etcd's flag limits both; and an embedded member has no Logback.
  */
 final class RotatingFile extends OutputStream {
     private static final Set<StandardOpenOption> TO_CREATE =
