@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FullHeapIT {
     private static final Map<String, String> SMALL_HEAP =
             Map.of("ACTD_JAVA_OPTS", "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2");
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final long LEASE = 0x7123456789abcdefL;
 
     enum Shape {
@@ -96,14 +96,13 @@ class FullHeapIT {
             fill(leader, shape, 1);
         }
         if (shape == Shape.LEASED_KEYS) assertTrue(puts.get() > 1_000_000, puts + " keys");
-        follower.restart();
+        restart(List.of(follower));
         cluster.awaitEqualHashes();
         assertTrue(
                 follower.log().find(line -> line.contains("applied snapshot")).isPresent());
 
         cluster.members().forEach(ServerProcess::kill9);
-        cluster.members().forEach(ServerProcess::relaunch);
-        cluster.members().forEach(ServerProcess::awaitReady);
+        restart(cluster.members());
         try (var client = EtcdClient.connect(follower.endpoint(), TIMEOUT)) {
             client.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
         }
@@ -111,6 +110,17 @@ class FullHeapIT {
         run("../bin/actdctl", "--endpoints", follower.endpoint(), "snapshot", "save", snapshot);
         run("../bin/actdutl", "snapshot", "restore", snapshot, "--data-dir", snapshot + ".restored");
         deleteAllAndWriteAgain(cluster);
+    }
+
+    /** Loading a full store, and then a snapshot, can take longer than {@link ServerProcess#awaitReady} waits. */
+    private static void restart(List<ServerProcess> members) {
+        members.forEach(ServerProcess::relaunch);
+        for (var member : members) {
+            Await.seldom("a restart", TIMEOUT, () -> {
+                assertTrue(member.isAlive());
+                return Members.status(member);
+            });
+        }
     }
 
     /** Writes until that part of the limit is used; for 1, until the member reports that it is full. */

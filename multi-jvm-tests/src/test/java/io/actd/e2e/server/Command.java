@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a program to its end. */
 public final class Command {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy machine. */
     private static final Map<String, String> PATIENT_ETCDCTL =

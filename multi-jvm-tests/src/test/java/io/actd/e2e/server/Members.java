@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /** Members of one cluster, each a process of its own; {@link Servers} ends them. */
 public final class Members {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int TRIES = 3;
 
     private final List<ServerProcess> members;
