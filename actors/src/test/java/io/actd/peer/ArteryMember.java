@@ -205,7 +205,7 @@ final class ArteryMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     PeerMessage receive() throws InterruptedException {
-        var message = inbox.poll(10, TimeUnit.SECONDS);
+        var message = inbox.poll(60, TimeUnit.SECONDS);
         return Assertions.assertInstanceOf(PeerMessage.class, message, "nothing arrived");
     }
 

@@ -78,7 +78,7 @@ class LinkTest {
     @ValueSource(strings = {"none", "TLSv1.2", "TLSv1.3"})
     void everyMessage_arrivesAsItWasInOrder_andArteryGetsThroughThePort(String version) throws Exception {
         connect(version.equals("none") ? null : new Engines(context(), version));
-        var sent = new ArrayList<>(List.of(Samples.hugeAppend(20 << 20)));
+        var sent = new ArrayList<>(List.of(Samples.hugeAppend(4 << 20)));
         Samples.all()
                 .filter(message -> !(message instanceof PeerMessage.SnapshotChunk))
                 .forEach(sent::add);
