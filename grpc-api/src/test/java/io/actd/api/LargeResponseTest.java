@@ -128,6 +128,14 @@ class LargeResponseTest {
     }
 
     @Test
+    void noMemoryForResponses_aWriteWithASmallResponseIsStillAnswered() {
+        calls.put("small", "old");
+        exhaust(Memory.Holder.REPLIES, 0);
+        var put = PutRequest.newBuilder().setKey(bytes("small")).setPrevKv(true);
+        assertEquals(bytes("old"), calls.put(put.build()).getPrevKv().getValue());
+    }
+
+    @Test
     void noMemoryForARead_tooManyRequests() {
         exhaust(Memory.Holder.REPLIES, 100_000);
         var txn = TxnRequest.newBuilder();

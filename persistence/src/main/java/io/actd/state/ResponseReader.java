@@ -51,7 +51,6 @@ public final class ResponseReader implements AutoCloseable {
     /** The elements of a {@code KeyValue} field. */
     private record KeyValues(int field, RangeScan scan) implements Segment {}
 
-    private final MvccStore store;
     private final Message skeleton;
     private final List<@Nullable Read> reads;
     private final Memory.Reservation memory;
@@ -62,7 +61,6 @@ public final class ResponseReader implements AutoCloseable {
 
     ResponseReader(
             MvccStore store, long oldestRevision, Message skeleton, List<@Nullable Read> reads, Memory.Share share) {
-        this.store = store;
         this.skeleton = skeleton;
         this.reads = reads;
         this.memory = share.reserve();
@@ -81,12 +79,7 @@ public final class ResponseReader implements AutoCloseable {
         return skeleton;
     }
 
-    /** Whether the response is small enough for {@link #readAll}. Reads only a bounded part of the index. */
-    public boolean isSmall() {
-        return DeferredResponse.isSmall(store, reads);
-    }
-
-    /** Reads the whole response into memory. */
+    /** Reads the whole response into memory, so it should be {@link DeferredResponse#isSmall small}. */
     public Message readAll() {
         measure();
         var bytes = nextPart(Long.MAX_VALUE);

@@ -98,9 +98,14 @@ public final class Call implements Reply {
 
             @Override
             public Runnable prepare(DeferredResponse response) {
+                if (response.isSmall()) {
+                    // It needs no reservation, so that the unread responses of other clients cannot make it fail.
+                    var reader = response.open(Memory.unlimited());
+                    return () -> encoding.execute(() -> sendWhole(reader));
+                }
                 try {
                     var reader = response.open(member.memory().of(Memory.Holder.REPLIES));
-                    return () -> encoding.execute(() -> sendWriteResponse(reader, member));
+                    return () -> encoding.execute(() -> sendInParts(reader, member));
                 } catch (RequestException noMemory) {
                     return () -> refuse(Refusal.RESPONSE_DROPPED);
                 }
@@ -108,15 +113,15 @@ public final class Call implements Reply {
         };
     }
 
-    private void sendWriteResponse(ResponseReader reader, Reads member) {
-        if (reader.isSmall()) {
-            try (reader) {
-                ok(reader.readAll());
-            } catch (RuntimeException e) {
-                broken(StreamedResponse.dropped(e));
-            }
-            return;
+    private void sendWhole(ResponseReader reader) {
+        try (reader) {
+            ok(reader.readAll());
+        } catch (RuntimeException e) {
+            broken(StreamedResponse.dropped(e));
         }
+    }
+
+    private void sendInParts(ResponseReader reader, Reads member) {
         requestMemory.close();
         var response = new StreamedResponse(() -> reader, member.listExecutor(), true);
         LongAnswer.FORGOTTEN.register(response, reader::close);
