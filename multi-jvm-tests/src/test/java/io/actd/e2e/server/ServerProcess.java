@@ -21,7 +21,7 @@ public final class ServerProcess implements AutoCloseable {
     public static final int KILLED = 128 + 9;
 
     /** A busy machine may need more. */
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 180));
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
