@@ -62,6 +62,7 @@
     <junit.version>5.14.5</junit.version> <!-- actd-junit5 is for JUnit 5 -->
     <archunit.version>1.5.1</archunit.version>
     <grpc.java.version>1.86.0</grpc.java.version>
+    <netty.version>4.2.22.Final</netty.version>
     <swagger.version>2.1.22</swagger.version>
     <jetcd.version>0.8.7</jetcd.version>
 
@@ -180,6 +181,7 @@
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.java.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
