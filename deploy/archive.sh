@@ -10,17 +10,12 @@ mkdir -p "$top/bin" "$top/lib/actd" "$top/lib/tools/lib" "$top/lib/scripts" "$to
     "$top/share/man/man1" "$top/share/completion"
 
 cp bin/actd bin/actdctl bin/actdutl deploy/actd-warm "$top/bin/"
-cp -r node/target/actd/lib node/target/actd/native node/target/actd/version "$top/lib/actd/"
+cp -r node/target/actd/lib node/target/actd/native "$top/lib/actd/"
 for jar in ctl/target/tools/lib/*.jar; do
     same=$top/lib/actd/lib/${jar##*/}
     if cmp -s "$jar" "$same"; then ln "$same" "$top/lib/tools/lib/"; else cp "$jar" "$top/lib/tools/lib/"; fi
 done
 cp node/src/main/scripts/find-jdk.sh ctl/src/main/scripts/tool.sh "$top/lib/scripts/"
-cp node/src/main/scripts/PlainLambdas.java "$top/lib/scripts/"
-(
-    . node/src/main/scripts/find-jdk.sh
-    [ "$jdk_feature" -lt 25 ] || "$jdk/bin/javac" --release 25 "$top/lib/scripts/PlainLambdas.java"
-)
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
 cp ctl/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 cp deploy/systemd/* "$top/lib/systemd/"

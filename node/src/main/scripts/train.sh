@@ -1,12 +1,12 @@
 #!/bin/sh
-# Makes the cache that bin/actd starts from: train.sh DIST [LAUNCHER], at package time. Members are started, get some ten
+# Makes the cache that bin/actd starts from: train.sh DIST [LAUNCHER]. Members are started, get some ten
 # thousand requests and are stopped. The JVM of one of them records the classes it loaded and the hot methods: an AOT cache
 # (JDK 25 on) or a CDS archive. A failure here only costs speed.
 dist=$1
 unset ACTD_CLASSPATH ACTD_FAILPOINTS
 scripts=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd -P)
 launcher=${2-$scripts/../../../../bin/actd}
-rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/lambdas.jar" "$dist/made-from" "$dist/version"
+rm -f "$dist/actd.aot" "$dist/actd.jsa" "$dist/made-from"
 
 skip() {
     echo "actd: starting without an AOT cache: $1" >&2
@@ -15,7 +15,6 @@ skip() {
 
 . "$scripts/find-jdk.sh"
 [ -n "$jdk" ] || skip "no JDK 21 or newer found"
-"$launcher" -version >"$dist/version.new" 2>/dev/null && mv "$dist/version.new" "$dist/version" || skip "it does not start"
 if [ "$jdk_feature" -ge 25 ]; then
     cache=$dist/actd.aot option=-XX:AOTCacheOutput=
 else
@@ -25,12 +24,6 @@ fi
 work=$(mktemp -d) || skip "no temporary directory"
 trap 'rm -rf "$work"' EXIT
 classpath=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
-if [ "$jdk_feature" -ge 25 ]; then
-    program=$scripts/PlainLambdas.java
-    [ ! -r "$scripts/PlainLambdas.class" ] || program=PlainLambdas # a release needs no compiler
-    "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$scripts" "$program" "$work/lambdas.jar" "${classpath#:}" &&
-        mv "$work/lambdas.jar" "$dist/lambdas.jar" || rm -f "$dist/lambdas.jar"
-fi
 made_from "$dist" >"$dist/made-from"
 quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
 [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"

@@ -95,7 +95,7 @@ final class TestCluster implements AutoCloseable {
             var url = self.getPeerURLs(0);
             var system = ConfigFactory.parseString(queues)
                     .withFallback(PeerConfig.of(url, List.of(url)))
-                    .withFallback(ConfigFactory.load(TestMember.CLASSES));
+                    .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.FOUND, founders, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system));
         }

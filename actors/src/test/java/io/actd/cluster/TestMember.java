@@ -29,7 +29,6 @@ import io.actd.member.MemberConfig;
 import io.actd.member.MemberParts;
 import io.actd.member.Storage;
 import io.actd.peer.PeerNetwork;
-import io.actd.peer.ReleaseLoader;
 import io.actd.peer.TcpNetwork;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
@@ -73,9 +72,6 @@ import org.jspecify.annotations.Nullable;
  * One member of a {@link TestCluster}, with the requests of its clients. It may be stopped and started several times.
  */
 final class TestMember {
-    /** One for all: Pekko's settings are read again for each class loader, which takes longer than all else in a start. */
-    static final ClassLoader CLASSES = new ReleaseLoader(TestMember.class.getClassLoader());
-
     private static final int SECONDS = 20;
     /** Several members share the heap of the test. */
     private static final long HEAP_BYTES = 256 << 20;
@@ -99,7 +95,7 @@ final class TestMember {
         this.id = config.self().getID();
         this.config = config;
         this.network = network;
-        this.systemConfig = ConfigFactory.load(CLASSES);
+        this.systemConfig = ConfigFactory.load();
     }
 
     /** A member that uses sockets to reach the others. */
@@ -117,9 +113,7 @@ final class TestMember {
         ready = new CompletableFuture<>();
         var parts = new MemberParts(environment(), new Storage(Engine.NATIVE, WAL_SEGMENT_BYTES), network, work);
         system = ActorSystem.create(
-                Member.create(config, parts, opened::complete, ready),
-                "actd",
-                BootstrapSetup.create(systemConfig).withClassloader(CLASSES));
+                Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
     }
 
     /** The identity of its disk; made now if it has none. */

@@ -17,7 +17,6 @@ import io.actd.environment.SystemDisk;
 import io.actd.member.Member;
 import io.actd.member.MemberApi;
 import io.actd.member.MemberConfig;
-import io.actd.peer.ReleaseLoader;
 import io.actd.protocol.ServerVersion;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -48,9 +47,6 @@ public final class LiveServer implements AutoCloseable {
     /** As in a process. */
     private static final String PEKKO =
             "pekko { io.tcp.register-timeout = 1 minute, stream.materializer.io.tcp.coalesce-writes = 0 }";
-
-    /** One for all: Pekko's settings are read again for each class loader, which takes longer than all else in a start. */
-    private static final ClassLoader CLASSES = new ReleaseLoader(LiveServer.class.getClassLoader());
 
     public static final long MEMBER_ID = 0x2e1259d415f2a040L;
 
@@ -116,9 +112,8 @@ public final class LiveServer implements AutoCloseable {
         var system = ActorSystem.create(
                 Member.create(memberConfig(dir, quotaBytes), environment, MemberMetrics.NONE, ready),
                 "actd",
-                BootstrapSetup.create(ConfigFactory.parseString(settings + "\n" + PEKKO)
-                                .withFallback(ConfigFactory.load(CLASSES)))
-                        .withClassloader(CLASSES));
+                BootstrapSetup.create(
+                        ConfigFactory.parseString(settings + "\n" + PEKKO).withFallback(ConfigFactory.load())));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
         var server = ApiServer.prepare(system, member, config, metrics, serving::get)

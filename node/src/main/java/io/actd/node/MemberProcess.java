@@ -6,9 +6,7 @@ import io.actd.node.log.Levels;
 import io.actd.node.log.Logging;
 import io.actd.node.run.Exit;
 import io.actd.node.run.Program;
-import io.actd.peer.ReleaseLoader;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -24,11 +22,6 @@ final class MemberProcess implements Program {
         return ConfigFactory.defaultOverrides()
                 .withFallback(ConfigFactory.defaultApplication())
                 .withFallback(FATAL);
-    }
-
-    @Override
-    public Optional<ClassLoader> classes() {
-        return Optional.of(new ReleaseLoader(MemberProcess.class.getClassLoader()));
     }
 
     @Override
