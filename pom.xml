@@ -71,6 +71,8 @@
     <surefire.version>3.5.4</surefire.version> <!-- later ones ask for Maven 3.9 -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- false: the package phase also runs members and tools to create their AOT caches. -->
+    <aot.skip>true</aot.skip>
     <!-- Tests with this tag are left to ./soak. -->
     <left.to.soak>soak</left.to.soak>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
@@ -274,6 +276,7 @@
     <profile>
       <id>release</id>
       <modules><module>deploy</module></modules>
+      <properties><aot.skip>false</aot.skip></properties>
       <build>
         <plugins>
           <plugin>

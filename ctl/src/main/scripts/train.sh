@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the class caches that let the tools start faster: train.sh DIST [HOME], at package time. Each tool runs once, and the JVM
+# Makes the class caches that let the tools start faster: train.sh DIST [HOME]. Each tool runs once, and the JVM
 # saves the classes it has loaded. If this fails, the tools only start more slowly.
 dist=$1
 home=${2-$(CDPATH= cd -- "$(dirname -- "$0")/../../../.." && pwd -P)}

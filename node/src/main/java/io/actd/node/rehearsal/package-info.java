@@ -1,4 +1,4 @@
-/** The training run at package time, from which members get their AOT cache; no part of a running member. */
+/** The training run from which members get their AOT cache; no part of a running member. */
 @NullMarked
 package io.actd.node.rehearsal;
 

@@ -36,7 +36,7 @@ final class RealProcesses {
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private static final String STORIES = """
-            mvn -B -Dfast -pl multi-jvm-tests -am verify -Dleft.to.soak=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+            mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dleft.to.soak=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The stories in which the storage engine matters. */
