@@ -120,7 +120,6 @@
       </dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <!-- Pekko Management asks for older ones of these. -->
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-coordination_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
