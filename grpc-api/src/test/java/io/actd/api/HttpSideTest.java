@@ -31,8 +31,8 @@ class HttpSideTest {
     static void start(@TempDir Path dir) throws Exception {
         var metrics = new ApiMetrics() {
             @Override
-            public String exposition() {
-                return "etcd_server_has_leader 1\n";
+            public byte[] exposition(Format format) {
+                return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };
         var defaults = ApiConfig.defaults("3.6.0");

@@ -105,7 +105,7 @@ class MetricsIT {
 
     /** The member counts every put it has applied, whichever member the client asked. */
     private static void countsItsPuts(ServerProcess member) {
-        String series = "etcd_server_apply_duration_seconds_count{version=\"v3\",op=\"Put\",success=\"true\"}";
+        String series = "etcd_server_apply_duration_seconds_count{op=\"Put\",success=\"true\",version=\"v3\"}";
         Await.until(series, TIMEOUT, () -> {
             double shown = now(member, series);
             return shown >= 20 && shown == Members.puts(member);

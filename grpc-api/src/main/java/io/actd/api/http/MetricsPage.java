@@ -4,7 +4,6 @@ import io.actd.api.metrics.ApiMetrics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -34,11 +33,10 @@ final class MetricsPage {
     }
 
     HttpResponse get(HttpRequest request) {
-        var text = metrics.exposition();
-        if (text == null) return Page.notFound();
         boolean protobuf = accepts(request, "Accept", "io.prometheus.client.MetricFamily");
         var type = protobuf ? PROTOBUF : PROMETHEUS;
-        var bytes = protobuf ? MetricFamilies.of(text) : text.getBytes(StandardCharsets.UTF_8);
+        var bytes = metrics.exposition(protobuf ? ApiMetrics.Format.PROTOBUF : ApiMetrics.Format.TEXT);
+        if (bytes == null) return Page.notFound();
         boolean gzip = accepts(request, "Accept-Encoding", "gzip");
         if (!gzip) return HttpResponse.create().withEntity(HttpEntities.create(type, bytes));
         return HttpResponse.create()

@@ -88,8 +88,14 @@ public interface ApiMetrics {
     /** A client met a limit. */
     default void limited(Limit limit) {}
 
-    /** All metrics in Prometheus text form; if null, {@code /metrics} answers 404. */
-    default @Nullable String exposition() {
+    /** The exposition formats of Prometheus. */
+    enum Format {
+        TEXT,
+        PROTOBUF
+    }
+
+    /** All metrics, encoded; if null, {@code /metrics} responds with 404. */
+    default byte @Nullable [] exposition(Format format) {
         return null;
     }
 }

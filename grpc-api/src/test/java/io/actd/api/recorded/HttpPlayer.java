@@ -40,8 +40,8 @@ final class HttpPlayer implements AutoCloseable {
         this.scenario = scenario;
         var metrics = new ApiMetrics() {
             @Override
-            public String exposition() {
-                return "etcd_server_has_leader 1\n";
+            public byte[] exposition(Format format) {
+                return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };
         var flags = new Flags(scenario.getAsJsonArray("flags"));

@@ -4,12 +4,13 @@ import io.actd.door.Reads;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;
 
 /** The active alarms, read when the metrics are shown (spec operations.md §8.4); alarms that are gone show 0. */
 final class AlarmGauges {
-    private final Family<Gauge> alarms;
+    private final Family<GaugeDataPoint> alarms;
     private final Set<AlarmMember> shown = new HashSet<>();
 
     AlarmGauges(Registry registry) {

@@ -1,9 +1,14 @@
 package io.actd.node.metrics;
 
+import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
+
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.metrics.Limit;
 import io.actd.node.tracing.Tracing;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,25 +38,25 @@ final class ApiMeters implements ApiMetrics {
 
     private final Registry registry;
     private final Duration slowUnary;
-    private final Family<Counter> started;
-    private final Family<Counter> handled;
-    private final Family<Counter> messagesReceived;
-    private final Family<Counter> messagesSent;
-    private final @Nullable Family<Histogram> handlingTimes;
-    private final Counter bytesReceived;
-    private final Counter bytesSent;
-    private final Family<Counter> clientRequests;
-    private final Family<Histogram> ranges;
-    private final Histogram goodRanges;
-    private final Histogram hashes;
-    private final Histogram hashesUpToRevision;
-    private final Counter healthSuccess;
-    private final Counter healthFailures;
-    private final Family<Histogram> requests;
-    private final Family<Gauge> check;
-    private final Family<Counter> checks;
+    private final Family<CounterDataPoint> started;
+    private final Family<CounterDataPoint> handled;
+    private final Family<CounterDataPoint> messagesReceived;
+    private final Family<CounterDataPoint> messagesSent;
+    private final @Nullable Family<DistributionDataPoint> handlingTimes;
+    private final CounterDataPoint bytesReceived;
+    private final CounterDataPoint bytesSent;
+    private final Family<CounterDataPoint> clientRequests;
+    private final Family<DistributionDataPoint> ranges;
+    private final DistributionDataPoint goodRanges;
+    private final DistributionDataPoint hashes;
+    private final DistributionDataPoint hashesUpToRevision;
+    private final CounterDataPoint healthSuccess;
+    private final CounterDataPoint healthFailures;
+    private final Family<DistributionDataPoint> requests;
+    private final Family<GaugeDataPoint> check;
+    private final Family<CounterDataPoint> checks;
     private final @Nullable Tracing tracing;
-    private final Map<Limit, Counter> limits = new EnumMap<>(Limit.class);
+    private final Map<Limit, CounterDataPoint> limits = new EnumMap<>(Limit.class);
 
     /**
      * @param extensive keep handling times of every method
@@ -101,7 +106,7 @@ final class ApiMeters implements ApiMetrics {
     @Override
     public Rpc rpc(String service, String method, Kind kind) {
         String[] labels = {kind.label(), service, method};
-        var byCode = new ArrayList<Counter>(GrpcStatus.NAMES.size());
+        var byCode = new ArrayList<CounterDataPoint>(GrpcStatus.NAMES.size());
         for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
         return new MethodMeter(
                 kind == Kind.UNARY ? "/" + service + "/" + method : "",
@@ -116,38 +121,38 @@ final class ApiMeters implements ApiMetrics {
     @Override
     public void clientRequest(boolean stream, @Nullable String clientApiVersion) {
         var version = clientApiVersion == null ? "unknown" : clientApiVersion;
-        clientRequests.with(stream ? "stream" : "unary", version).increment();
+        clientRequests.with(stream ? "stream" : "unary", version).inc();
     }
 
     @Override
     public void ranged(boolean success, long nanos) {
-        (success ? goodRanges : ranges.with("false")).observe(nanos);
+        (success ? goodRanges : ranges.with("false")).observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void hashed(boolean upToRevision, long nanos) {
-        (upToRevision ? hashesUpToRevision : hashes).observe(nanos);
+        (upToRevision ? hashesUpToRevision : hashes).observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void healthServed(boolean healthy) {
-        (healthy ? healthSuccess : healthFailures).increment();
+        (healthy ? healthSuccess : healthFailures).inc();
     }
 
     @Override
     public void probed(String type, String name, boolean success) {
         check.with(type, name).set(success ? 1 : 0);
-        checks.with(type, name, success ? "success" : "error").increment();
+        checks.with(type, name, success ? "success" : "error").inc();
     }
 
     @Override
     public void limited(Limit limit) {
-        Objects.requireNonNull(limits.get(limit)).increment();
+        Objects.requireNonNull(limits.get(limit)).inc();
     }
 
     @Override
-    public String exposition() {
-        return registry.text();
+    public byte[] exposition(Format format) {
+        return registry.scrape(format);
     }
 
     /** Every counter of one method, found once. */
@@ -155,22 +160,22 @@ final class ApiMeters implements ApiMetrics {
         /** The method's name in log lines; empty for streams, which may take as long as they like. */
         private final String unaryName;
 
-        private final Counter begun;
-        private final List<Counter> byCode;
-        private final Counter received;
-        private final Counter sent;
-        private final @Nullable Histogram times;
-        private final @Nullable Histogram answered;
-        private final @Nullable Histogram refused;
+        private final CounterDataPoint begun;
+        private final List<CounterDataPoint> byCode;
+        private final CounterDataPoint received;
+        private final CounterDataPoint sent;
+        private final @Nullable DistributionDataPoint times;
+        private final @Nullable DistributionDataPoint answered;
+        private final @Nullable DistributionDataPoint refused;
 
         /** @param request name of the request in {@code etcd_server_request_duration_seconds}; null if it is not there */
         MethodMeter(
                 String unaryName,
-                Counter begun,
-                List<Counter> byCode,
-                Counter received,
-                Counter sent,
-                @Nullable Histogram times,
+                CounterDataPoint begun,
+                List<CounterDataPoint> byCode,
+                CounterDataPoint received,
+                CounterDataPoint sent,
+                @Nullable DistributionDataPoint times,
                 @Nullable String request) {
             this.unaryName = unaryName;
             this.begun = begun;
@@ -184,18 +189,18 @@ final class ApiMeters implements ApiMetrics {
 
         @Override
         public long started() {
-            begun.increment();
+            begun.inc();
             return times == null && unaryName.isEmpty() ? 0 : System.nanoTime();
         }
 
         @Override
         public void handled(int code, long mark) {
-            byCode.get(code).increment();
+            byCode.get(code).inc();
             if (mark == 0) return;
             long nanos = System.nanoTime() - mark;
-            if (times != null) times.observe(nanos);
+            if (times != null) times.observe(nanosToSeconds(nanos));
             var ended = code == 0 ? answered : refused;
-            if (ended != null) ended.observe(nanos);
+            if (ended != null) ended.observe(nanosToSeconds(nanos));
             if (!unaryName.isEmpty() && nanos > slowUnary.toNanos()) tooSlow(code, nanos);
         }
 
@@ -215,14 +220,14 @@ final class ApiMeters implements ApiMetrics {
 
         @Override
         public void received(int bytes) {
-            received.increment();
-            bytesReceived.add(bytes);
+            received.inc();
+            bytesReceived.inc(bytes);
         }
 
         @Override
         public void sent(int bytes) {
-            sent.increment();
-            bytesSent.add(bytes);
+            sent.inc();
+            bytesSent.inc(bytes);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.actd.mvcc.Operations;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
@@ -19,7 +20,7 @@ final class MemberGauges {
     private final MemoryGauges memory;
     private final AtomicReference<@Nullable MemberApi> member = new AtomicReference<>();
 
-    private volatile @Nullable Gauge shownVersion;
+    private volatile @Nullable GaugeDataPoint shownVersion;
 
     MemberGauges(Registry registry, NodeConfig config) {
         this.registry = registry;
@@ -103,7 +104,7 @@ final class MemberGauges {
      * Shows 1 for the present cluster version and 0 for earlier ones: it is decided after the start and raised later (spec
      * operations.md §8.1).
      */
-    private void showVersion(MemberApi running, Family<Gauge> versions) {
+    private void showVersion(MemberApi running, Family<GaugeDataPoint> versions) {
         var full = running.state().members().clusterVersion();
         if (full == null) return;
         var minor = full.substring(0, full.lastIndexOf('.'));

@@ -1,9 +1,14 @@
 package io.actd.node.metrics;
 
+import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
+
 import io.actd.door.MemberMetrics;
 import io.actd.door.SnapshotMetrics;
 import io.actd.node.tracing.Tracing;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,33 +38,33 @@ final class MemberMeters implements MemberMetrics {
 
     private static final Duration SLOW_FSYNC = Duration.ofSeconds(1);
 
-    private final Histogram walFsync;
-    private final Histogram walWrite;
-    private final Counter walBytes;
-    private final Histogram backendCommit;
-    private final Family<Histogram> apply;
-    private final Map<String, Histogram> applied = new HashMap<>();
-    private final Counter proposalsFailed;
-    private final Counter leaderChanges;
-    private final Counter slowReadIndexes;
-    private final Counter readIndexesFailed;
-    private final Counter leasesGranted;
-    private final Counter leasesRevoked;
-    private final Counter leasesRenewed;
-    private final Counter leasesExpired;
-    private final Counter events;
-    private final Gauge watchers;
-    private final Gauge slowWatchers;
-    private final Gauge watchStreams;
-    private final Counter compactedRows;
-    private final Histogram compactions;
-    private final Histogram leaseTtls;
-    private final Gauge installing;
-    private final Family<Histogram> roundTrips;
-    private final Counter lateHeartbeats;
-    private final Counter promotions;
-    private final Family<Counter> failedPromotions;
-    private final Counter slowApplies;
+    private final DistributionDataPoint walFsync;
+    private final DistributionDataPoint walWrite;
+    private final GaugeDataPoint walBytes;
+    private final DistributionDataPoint backendCommit;
+    private final Family<DistributionDataPoint> apply;
+    private final Map<String, DistributionDataPoint> applied = new HashMap<>();
+    private final CounterDataPoint proposalsFailed;
+    private final CounterDataPoint leaderChanges;
+    private final CounterDataPoint slowReadIndexes;
+    private final CounterDataPoint readIndexesFailed;
+    private final CounterDataPoint leasesGranted;
+    private final CounterDataPoint leasesRevoked;
+    private final CounterDataPoint leasesRenewed;
+    private final CounterDataPoint leasesExpired;
+    private final CounterDataPoint events;
+    private final GaugeDataPoint watchers;
+    private final GaugeDataPoint slowWatchers;
+    private final GaugeDataPoint watchStreams;
+    private final CounterDataPoint compactedRows;
+    private final DistributionDataPoint compactions;
+    private final DistributionDataPoint leaseTtls;
+    private final GaugeDataPoint installing;
+    private final Family<DistributionDataPoint> roundTrips;
+    private final CounterDataPoint lateHeartbeats;
+    private final CounterDataPoint promotions;
+    private final Family<CounterDataPoint> failedPromotions;
+    private final CounterDataPoint slowApplies;
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
     private final @Nullable Tracing tracing;
@@ -74,8 +79,7 @@ final class MemberMeters implements MemberMetrics {
         walFsync =
                 registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Time to make the log durable.", Buckets.B1);
         walWrite = registry.histogram("etcd_disk_wal_write_duration_seconds", "Time to write the log.", Buckets.B1);
-        walBytes = new Counter();
-        registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", () -> (double) walBytes.value());
+        walBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.");
         backendCommit = registry.histogram(
                 "etcd_disk_backend_commit_duration_seconds", "Time to commit to the store.", Buckets.B1);
         apply = registry.histograms(
@@ -104,9 +108,9 @@ final class MemberMeters implements MemberMetrics {
         compactions = registry.histogram(
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
                 "Time to remove what a compaction leaves behind.",
-                Buckets.millis(100, 14));
+                Buckets.doubling(100, 14));
         leaseTtls = registry.histogram(
-                "etcd_debugging_lease_ttl_total", "Lives of leases in seconds.", Buckets.plain(1, 24));
+                "etcd_debugging_lease_ttl_total", "Lives of leases in seconds.", Buckets.doubling(1, 24));
         installing = registry.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
         roundTrips = registry.histograms(
                 "etcd_network_peer_round_trip_time_seconds",
@@ -124,7 +128,7 @@ final class MemberMeters implements MemberMetrics {
 
     @Override
     public void walFsync(long nanos) {
-        walFsync.observe(nanos);
+        walFsync.observe(nanosToSeconds(nanos));
         if (nanos <= SLOW_FSYNC.toNanos()) return;
         log.atWarn() // spec OP-95, OP-105
                 .addKeyValue("took", Duration.ofNanos(nanos))
@@ -134,29 +138,29 @@ final class MemberMeters implements MemberMetrics {
 
     @Override
     public void walWrite(long nanos) {
-        walWrite.observe(nanos);
+        walWrite.observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void walBytes(long bytes) {
-        walBytes.add(bytes);
+        walBytes.inc((double) bytes);
     }
 
     @Override
     public void backendCommit(long nanos) {
-        backendCommit.observe(nanos);
+        backendCommit.observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void applied(String op, boolean success, long nanos) {
         var usual = success ? applied.get(op) : null;
-        (usual != null ? usual : apply.with("v3", op, Boolean.toString(success))).observe(nanos);
+        (usual != null ? usual : apply.with("v3", op, Boolean.toString(success))).observe(nanosToSeconds(nanos));
         if (nanos > slowApply.toNanos()) tooSlow(op, nanos);
     }
 
     /** Spec OP-91. */
     private void tooSlow(String op, long nanos) {
-        slowApplies.increment();
+        slowApplies.inc();
         log.atWarn()
                 .addKeyValue("took", Duration.ofNanos(nanos))
                 .addKeyValue("expected-duration", slowApply)
@@ -172,34 +176,34 @@ final class MemberMeters implements MemberMetrics {
 
     @Override
     public void proposalFailed() {
-        proposalsFailed.increment();
+        proposalsFailed.inc();
     }
 
     @Override
     public void leaderChanged() {
-        leaderChanges.increment();
+        leaderChanges.inc();
     }
 
     @Override
     public void slowReadIndex() {
-        slowReadIndexes.increment();
+        slowReadIndexes.inc();
         log.warn("waiting for ReadIndex response took too long, retrying"); // spec OP-105
     }
 
     @Override
     public void readIndexFailed() {
-        readIndexesFailed.increment();
+        readIndexesFailed.inc();
     }
 
     @Override
     public void leaseGranted(long ttlSeconds) {
-        leasesGranted.increment();
-        leaseTtls.observe(ttlSeconds);
+        leasesGranted.inc();
+        leaseTtls.observe((double) ttlSeconds);
     }
 
     @Override
     public void leaseRevoked() {
-        leasesRevoked.increment();
+        leasesRevoked.inc();
     }
 
     @Override
@@ -219,17 +223,17 @@ final class MemberMeters implements MemberMetrics {
 
     @Override
     public void leaseRenewed() {
-        leasesRenewed.increment();
+        leasesRenewed.inc();
     }
 
     @Override
     public void leaseExpired() {
-        leasesExpired.increment();
+        leasesExpired.inc();
     }
 
     @Override
     public void watchEventsSent(int sent) {
-        events.add(sent);
+        events.inc(sent);
     }
 
     @Override
@@ -241,32 +245,32 @@ final class MemberMeters implements MemberMetrics {
 
     @Override
     public void compactedRows(long rows) {
-        compactedRows.add(rows);
+        compactedRows.inc(rows);
     }
 
     @Override
     public void compacted(long nanos) {
-        compactions.observe(nanos);
+        compactions.observe(nanos / 1e6);
     }
 
     @Override
     public void roundTrip(long peer, long nanos) {
-        roundTrips.with(MemberIds.hex(peer)).observe(nanos);
+        roundTrips.with(MemberIds.hex(peer)).observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void heartbeatLate() {
-        lateHeartbeats.increment();
+        lateHeartbeats.inc();
     }
 
     @Override
     public void learnerPromoted() {
-        promotions.increment();
+        promotions.inc();
     }
 
     @Override
     public void learnerNotPromoted(String reason) {
-        failedPromotions.with(reason).increment();
+        failedPromotions.with(reason).inc();
     }
 
     @Override

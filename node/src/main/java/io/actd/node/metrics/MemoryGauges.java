@@ -2,11 +2,12 @@ package io.actd.node.metrics;
 
 import io.actd.environment.Memory;
 import io.actd.environment.Memory.Holder;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
 /** Memory that the member holds for clients and peers, and its limits. */
 final class MemoryGauges {
-    private final Family<Gauge> held;
-    private final Family<Gauge> limits;
+    private final Family<GaugeDataPoint> held;
+    private final Family<GaugeDataPoint> limits;
 
     MemoryGauges(Registry registry) {
         held = registry.gauges("actd_memory_held_bytes", "What clients and peers sent and is still held.", "holder");

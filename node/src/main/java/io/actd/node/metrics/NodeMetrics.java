@@ -37,7 +37,7 @@ public final class NodeMetrics {
         return peers;
     }
 
-    /** Its {@code exposition()} is the text of {@code /metrics}. */
+    /** Its {@code exposition} is the body of {@code /metrics}. */
     public ApiMetrics api() {
         return api;
     }

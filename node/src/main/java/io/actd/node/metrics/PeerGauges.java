@@ -2,14 +2,16 @@ package io.actd.node.metrics;
 
 import io.actd.member.MemberApi;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;
 
 /** The other members, and which of them speak to this one, read when the metrics are shown (spec operations.md §8.3). */
 final class PeerGauges {
-    private final Family<Gauge> active;
-    private final Family<Gauge> known;
-    private final Family<Counter> breaks;
+    private final Family<GaugeDataPoint> active;
+    private final Family<GaugeDataPoint> known;
+    private final Family<CounterDataPoint> breaks;
     private final Set<Long> shown = new HashSet<>();
 
     PeerGauges(Registry registry) {
@@ -31,7 +33,7 @@ final class PeerGauges {
             var remote = MemberIds.hex(peer);
             known.with(local, remote).set(now.contains(peer) ? 1 : 0);
             var broken = breaks.with(local, remote);
-            broken.add(Math.max(0, member.connections().breaks(peer) - broken.value()));
+            broken.inc(Math.max(0, member.connections().breaks(peer) - broken.getLongValue()));
             boolean speaks = now.contains(peer) && member.connections().isConnected(peer);
             active.with(local, remote).set(speaks ? 1 : 0);
         }

@@ -2,18 +2,24 @@ package io.actd.node.metrics;
 
 import io.actd.peer.PeerMetrics;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The metrics of the network between members (spec operations.md §8.3). */
 final class PeerMeters implements PeerMetrics {
     /** Every counter of one peer, found once. */
-    private record Peer(Counter sentBytes, Counter sentFailures, Counter receivedBytes, Counter receivedFailures) {}
+    private record Peer(
+            CounterDataPoint sentBytes,
+            CounterDataPoint sentFailures,
+            CounterDataPoint receivedBytes,
+            CounterDataPoint receivedFailures) {}
 
-    private final Family<Counter> sentBytes;
-    private final Family<Counter> sentFailures;
-    private final Family<Counter> receivedBytes;
-    private final Family<Counter> receivedFailures;
-    private final Family<Gauge> reachable;
+    private final Family<CounterDataPoint> sentBytes;
+    private final Family<CounterDataPoint> sentFailures;
+    private final Family<CounterDataPoint> receivedBytes;
+    private final Family<CounterDataPoint> receivedFailures;
+    private final Family<GaugeDataPoint> reachable;
     private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
 
     PeerMeters(Registry registry) {
@@ -27,22 +33,22 @@ final class PeerMeters implements PeerMetrics {
 
     @Override
     public void sent(long peer, long bytes) {
-        peer(peer).sentBytes().add(bytes);
+        peer(peer).sentBytes().inc(bytes);
     }
 
     @Override
     public void received(long peer, long bytes) {
-        peer(peer).receivedBytes().add(bytes);
+        peer(peer).receivedBytes().inc(bytes);
     }
 
     @Override
     public void sendFailed(long peer) {
-        peer(peer).sentFailures().increment();
+        peer(peer).sentFailures().inc();
     }
 
     @Override
     public void receiveFailed(long peer) {
-        peer(peer).receivedFailures().increment();
+        peer(peer).receivedFailures().inc();
     }
 
     @Override

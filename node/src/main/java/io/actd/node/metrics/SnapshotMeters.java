@@ -1,21 +1,26 @@
 package io.actd.node.metrics;
 
+import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
+
 import io.actd.door.SnapshotMetrics;
 import io.actd.state.MemberIds;
+import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
+import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
 /** Copies of the store that travel between members (spec operations.md §8.2, §8.3). */
 final class SnapshotMeters implements SnapshotMetrics {
-    private final Family<Counter> sent;
-    private final Family<Counter> notSent;
-    private final Family<Gauge> sending;
-    private final Family<Histogram> sendTime;
-    private final Family<Counter> received;
-    private final Family<Counter> notReceived;
-    private final Family<Gauge> receiving;
-    private final Family<Histogram> receiveTime;
-    private final Histogram readTime;
-    private final Histogram saveTime;
-    private final Histogram durableTime;
+    private final Family<CounterDataPoint> sent;
+    private final Family<CounterDataPoint> notSent;
+    private final Family<GaugeDataPoint> sending;
+    private final Family<DistributionDataPoint> sendTime;
+    private final Family<CounterDataPoint> received;
+    private final Family<CounterDataPoint> notReceived;
+    private final Family<GaugeDataPoint> receiving;
+    private final Family<DistributionDataPoint> receiveTime;
+    private final DistributionDataPoint readTime;
+    private final DistributionDataPoint saveTime;
+    private final DistributionDataPoint durableTime;
 
     SnapshotMeters(Registry registry) {
         sent = registry.counters("etcd_network_snapshot_send_success", "Stores sent to a peer.", "To");
@@ -42,41 +47,41 @@ final class SnapshotMeters implements SnapshotMetrics {
 
     @Override
     public void sending(long peer) {
-        sending.with(label(peer)).add(1);
+        sending.with(label(peer)).inc();
     }
 
     @Override
     public void sent(long peer, long nanos) {
-        sending.with(label(peer)).add(-1);
-        sent.with(label(peer)).increment();
-        sendTime.with(label(peer)).observe(nanos);
-        readTime.observe(nanos);
+        sending.with(label(peer)).dec();
+        sent.with(label(peer)).inc();
+        sendTime.with(label(peer)).observe(nanosToSeconds(nanos));
+        readTime.observe(nanosToSeconds(nanos));
     }
 
     @Override
     public void notSent(long peer) {
-        sending.with(label(peer)).add(-1);
-        notSent.with(label(peer)).increment();
+        sending.with(label(peer)).dec();
+        notSent.with(label(peer)).inc();
     }
 
     @Override
     public void receiving(long peer) {
-        receiving.with(label(peer)).add(1);
+        receiving.with(label(peer)).inc();
     }
 
     @Override
     public void received(long peer, long nanos, long durableNanos) {
-        receiving.with(label(peer)).add(-1);
-        received.with(label(peer)).increment();
-        receiveTime.with(label(peer)).observe(nanos);
-        saveTime.observe(nanos);
-        durableTime.observe(durableNanos);
+        receiving.with(label(peer)).dec();
+        received.with(label(peer)).inc();
+        receiveTime.with(label(peer)).observe(nanosToSeconds(nanos));
+        saveTime.observe(nanosToSeconds(nanos));
+        durableTime.observe(nanosToSeconds(durableNanos));
     }
 
     @Override
     public void notReceived(long peer) {
-        receiving.with(label(peer)).add(-1);
-        notReceived.with(label(peer)).increment();
+        receiving.with(label(peer)).dec();
+        notReceived.with(label(peer)).inc();
     }
 
     private static String label(long peer) {

@@ -1,7 +1,4 @@
-/**
- * Numbers for Prometheus under etcd's names (spec operations.md §8). The instruments are our own: the Prometheus client
- * library rejects a gauge whose name ends in {@code _total}, and etcd has several.
- */
+/** The metrics of a member, under etcd's names (spec operations.md §8), kept and encoded by the Prometheus Java client. */
 @NullMarked
 package io.actd.node.metrics;
 

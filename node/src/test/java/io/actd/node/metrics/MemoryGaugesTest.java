@@ -14,12 +14,12 @@ class MemoryGaugesTest {
         var memory = Memory.ofHeap(1_000_000_000);
         memory.of(Holder.WATCHES).take(12_345);
         gauges.update(memory);
-        var text = registry.text();
+        var text = RegistryTest.text(registry);
         assertTrue(text.contains("\nactd_memory_held_bytes{holder=\"watches\"} 12345\n"), text);
         assertTrue(text.contains("\nactd_memory_held_bytes{holder=\"replies\"} 0\n"), text);
-        assertTrue(text.contains("\nactd_memory_limit_bytes{holder=\"watches\"} 6e+07\n"), text);
+        assertTrue(text.contains("\nactd_memory_limit_bytes{holder=\"watches\"} 6.0E7\n"), text);
         memory.of(Holder.WATCHES).free(12_345);
         gauges.update(memory);
-        assertTrue(registry.text().contains("\nactd_memory_held_bytes{holder=\"watches\"} 0\n"));
+        assertTrue(RegistryTest.text(registry).contains("\nactd_memory_held_bytes{holder=\"watches\"} 0\n"));
     }
 }

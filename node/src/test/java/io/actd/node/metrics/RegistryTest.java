@@ -1,40 +1,27 @@
 package io.actd.node.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.UnknownFieldSet;
+import io.actd.api.metrics.ApiMetrics.Format;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Prometheus text form, as Go's client writes it. */
 class RegistryTest {
     private final Registry registry = new Registry();
 
-    @ParameterizedTest
-    @CsvSource({
-        "0,0",
-        "1,1",
-        "-1.5,-1.5",
-        "100000,100000",
-        "1000000,1e+06",
-        "1234567,1.234567e+06",
-        "2147483648,2.147483648e+09",
-        "0.0001,0.0001",
-        "0.00001,1e-05",
-        "8.192,8.192",
-        "1e100,1e+100",
-        "NaN,NaN",
-        "Infinity,+Inf"
-    })
-    void numbers(double value, String text) {
-        assertEquals(text, GoNumber.format(value));
+    static String text(Registry registry) {
+        return new String(registry.scrape(Format.TEXT), UTF_8);
     }
 
     @Test
-    void counter_and_gauge_may_have_any_name() {
-        registry.counter("etcd_server_health_success", "h").increment();
+    void namesThatBreakPrometheusConventions_areKeptInBothFormats() throws IOException {
+        registry.counter("etcd_server_health_success", "h").inc();
         registry.gauge("etcd_debugging_mvcc_keys_total", "k").set(2);
         assertEquals("""
                 # HELP etcd_debugging_mvcc_keys_total k
@@ -43,34 +30,47 @@ class RegistryTest {
                 # HELP etcd_server_health_success h
                 # TYPE etcd_server_health_success counter
                 etcd_server_health_success 1
-                """, registry.text());
+                """, text(registry));
+
+        var names = new ArrayList<String>();
+        var protobuf = new ByteArrayInputStream(registry.scrape(Format.PROTOBUF));
+        for (var family = UnknownFieldSet.newBuilder(); family.mergeDelimitedFrom(protobuf); family.clear()) {
+            names.add(family.build()
+                    .getField(1)
+                    .getLengthDelimitedList()
+                    .getFirst()
+                    .toStringUtf8());
+        }
+        assertEquals(List.of("etcd_debugging_mvcc_keys_total", "etcd_server_health_success"), names);
     }
 
     @Test
-    void labelled_ones_show_once_asked_for() {
-        var family = registry.counters("c_total", "c", "a", "b");
-        assertEquals("", registry.text());
-        family.with("x", "say \"y\"\n").add(3);
-        assertTrue(registry.text().endsWith("c_total{a=\"x\",b=\"say \\\"y\\\"\\n\"} 3\n"));
-        assertThrows(IllegalArgumentException.class, () -> family.with("x"));
+    void integers_haveNoFraction_butLabelsStayAsTheyAre() {
+        registry.histograms("h", "h", Buckets.doubling(0.5, 2), "version")
+                .with("3.0")
+                .observe(10);
+        assertEquals("""
+                # HELP h h
+                # TYPE h histogram
+                h_bucket{version="3.0",le="0.5"} 0
+                h_bucket{version="3.0",le="1"} 0
+                h_bucket{version="3.0",le="+Inf"} 1
+                h_count{version="3.0"} 1
+                h_sum{version="3.0"} 10
+                """, text(registry));
     }
 
     @Test
-    void histogram_observes_nanoseconds_and_shows_seconds() {
-        var histogram = registry.histogram("h_seconds", "h", Buckets.B1);
-        histogram.observe(1_000_000);
-        histogram.observe(1_000_001);
-        histogram.observe(100_000_000_000L);
-        var text = registry.text();
-        assertTrue(text.contains("h_seconds_bucket{le=\"0.001\"} 1\n"), text);
-        assertTrue(text.contains("h_seconds_bucket{le=\"0.002\"} 2\n"), text);
-        assertTrue(text.contains("h_seconds_bucket{le=\"8.192\"} 2\nh_seconds_bucket{le=\"+Inf\"} 3\n"), text);
-        assertTrue(text.contains("h_seconds_sum 100.002000001\nh_seconds_count 3\n"), text);
-    }
+    void labelsThatClientsChoose_areLimitedInNumberAndLength() {
+        var family = registry.counters("calls_total", "Calls.", "version");
+        family.with("x".repeat(Family.MAX_LABEL_CHARS + 1)).inc();
+        for (int i = 0; i < Family.MAX_SERIES + 10; i++) family.with("v" + i).inc();
+        family.with("v0").inc();
 
-    @Test
-    void a_name_is_used_once() {
-        registry.counter("a", "");
-        assertThrows(IllegalArgumentException.class, () -> registry.gauge("a", ""));
+        var text = text(registry);
+        var series = text.lines().filter(line -> line.startsWith("calls")).toList();
+        assertEquals(Family.MAX_SERIES, series.size());
+        assertEquals("calls_total{version=\"v0\"} 2", series.getFirst());
+        assertFalse(text.contains("xxx"));
     }
 }
