@@ -1,6 +1,5 @@
 package io.actd.api.audit;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
@@ -8,9 +7,14 @@ import io.actd.api.auth.Access;
 import io.actd.api.call.Audit;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
-import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.ResponseHeader;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,26 +22,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes one line of JSON for each request when it is answered. */
 public final class AuditLog implements Audit {
-    private static final byte[] TIME = ascii("{\"ts\":");
-    private static final byte[] USER = ascii(",\"user\":");
-    private static final byte[] ADDRESS = ascii(",\"address\":");
-    private static final byte[] CODE = ascii(",\"code\":");
-    private static final byte[] CODE_OK = ascii(",\"code\":\"OK\"");
-    private static final byte[] ERROR = ascii(",\"error\":");
-    private static final byte[] REVISION = ascii(",\"revision\":");
-    private static final byte[] MICROS = ascii(",\"us\":");
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     /** The parts that all lines of a method share; {@code kind} is null if the method is never recorded. */
     private record Form(
             AuditConfig.@Nullable Kind kind,
-            ByteString name,
+            String name,
             Shape shape,
             @Nullable FieldDescriptor header) {
         static Form of(MethodDescriptor method) {
             var name = "/" + method.getService().getFullName() + "/" + method.getName();
             return new Form(
                     AuditConfig.Kind.of(method),
-                    ByteString.copyFromUtf8(",\"rpc\":\"" + name + "\",\"request\":"),
+                    name,
                     Shape.of(method.getInputType()),
                     method.getOutputType().findFieldByName("header"));
         }
@@ -52,10 +50,6 @@ public final class AuditLog implements Audit {
         this.config = config;
         this.keys = new KeyFilter(config.prefixes());
         this.access = access;
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     @Override
@@ -93,23 +87,39 @@ public final class AuditLog implements Audit {
         @Override
         public void ended(GrpcStatus status, @Nullable Message response) {
             long micros = (System.nanoTime() - begunNanos) / 1000;
-            var line = Line.begin().add(TIME).now();
-            if (user != null) line.add(USER).text(user);
-            line.add(ADDRESS).address(caller.address());
-            var seen = keys.begin();
-            form.shape.write(request, line.add(form.name), seen);
-            if (!seen.passes()) return;
-            if (status.code() == 0) line.add(CODE_OK);
-            else line.add(CODE).text(status.name());
-            if (!status.message().isEmpty()) line.add(ERROR).text(status.message());
-            long revision = revision(response);
-            if (revision > 0) line.add(REVISION).number(revision);
-            line.add(MICROS).number(micros).add('}').end(config.sink());
+            try (var line = new Line()) {
+                var json = line.json;
+                json.writeStartObject();
+                json.writeStringField("ts", TIME.format(Instant.now()));
+                if (user != null) line.field("user", user);
+                json.writeStringField("address", address());
+                json.writeStringField("rpc", form.name);
+                json.writeFieldName("request");
+                var seen = keys.begin();
+                form.shape.write(request, line, seen);
+                if (!seen.passes()) return;
+                json.writeStringField("code", status.name());
+                if (!status.message().isEmpty()) line.field("error", status.message());
+                long revision = revision(response);
+                if (revision > 0) json.writeNumberField("revision", revision);
+                json.writeNumberField("us", micros);
+                json.writeEndObject();
+                line.writeTo(config.sink());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private String address() {
+            var host = caller.address()
+                    .getAddress()
+                    .map(InetAddress::getHostAddress)
+                    .orElse("");
+            return (host.contains(":") ? "[" + host + "]" : host) + ":"
+                    + caller.address().getPort();
         }
 
         private long revision(@Nullable Message response) {
-            if (response instanceof PutResponse put)
-                return put.getHeader().getRevision(); // the most frequent, without reflection
             return form.header != null && response != null
                     ? ((ResponseHeader) response.getField(form.header)).getRevision()
                     : 0;

@@ -4,16 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,24 +55,9 @@ final class Shape {
             "version");
 
     private static final ByteString LAST = ByteString.copyFrom(new byte[] {-1});
-    private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
 
-    /** How to read the fields of the most frequent requests. The reflection of protobuf takes longer than the rest of a line. */
-    private static final Map<String, Function<Message, Object>> FREQUENT = Map.of(
-            "etcdserverpb.PutRequest.key", put -> ((PutRequest) put).getKey(),
-            "etcdserverpb.PutRequest.lease", put -> ((PutRequest) put).getLease(),
-            "etcdserverpb.RangeRequest.key", range -> ((RangeRequest) range).getKey(),
-            "etcdserverpb.RangeRequest.range_end", range -> ((RangeRequest) range).getRangeEnd(),
-            "etcdserverpb.RangeRequest.revision", range -> ((RangeRequest) range).getRevision());
-
-    /** @param unset value of the field if the client did not set it; null for messages and lists */
     private record Field(
-            FieldDescriptor descriptor,
-            Function<Message, Object> reader,
-            ByteString name,
-            @Nullable Shape nested,
-            @Nullable Object unset) {}
+            FieldDescriptor descriptor, @Nullable Shape nested) {}
 
     private final List<Field> fields = new ArrayList<>();
 
@@ -92,71 +74,62 @@ final class Shape {
         for (var field : type.getFields()) {
             if (!SHOWN.contains(field.getName())) continue;
             boolean nests = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-            shape.fields.add(new Field(
-                    field,
-                    FREQUENT.getOrDefault(field.getFullName(), message -> message.getField(field)),
-                    ByteString.copyFromUtf8('"' + field.getName() + "\":"),
-                    nests ? of(field.getMessageType(), known) : null,
-                    nests || field.isRepeated() ? null : field.getDefaultValue()));
+            shape.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
         }
         return shape;
     }
 
     /** Adds the message as JSON without default values, and tells {@code keys} which keys it names. */
-    void write(Message message, Line line, KeyFilter.Scan keys) {
-        line.add('{');
-        boolean first = true;
+    void write(Message message, Line line, KeyFilter.Scan keys) throws IOException {
+        line.json.writeStartObject();
         for (var field : fields) {
             var descriptor = field.descriptor;
-            boolean repeated = descriptor.isRepeated();
-            if (repeated && message.getRepeatedFieldCount(descriptor) == 0) continue;
-            if (field.nested != null && !repeated && !message.hasField(descriptor)) continue;
-            var value = repeated ? message : field.reader.apply(message);
-            if (field.nested == null && value.equals(field.unset)) continue;
-            if (!first) line.add(',');
-            first = false;
-            line.add(field.name);
-            if (repeated) list(message, field, line, keys);
-            else value(value, field, line, keys);
+            if (!isSet(message, descriptor)) continue;
+            line.json.writeFieldName(descriptor.getName());
+            if (descriptor.isRepeated()) list((List<?>) message.getField(descriptor), field, line, keys);
+            else value(message.getField(descriptor), field, line, keys);
         }
-        line.add('}');
+        line.json.writeEndObject();
         if (keys.wanted()) look(message, keys);
     }
 
+    private static boolean isSet(Message message, FieldDescriptor field) {
+        if (field.isRepeated()) return message.getRepeatedFieldCount(field) > 0;
+        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) return message.hasField(field);
+        return !message.getField(field).equals(field.getDefaultValue());
+    }
+
     /** Of a list that makes the line long, only the changes are shown; the filter looks at everything. */
-    private static void list(Message message, Field field, Line line, KeyFilter.Scan keys) {
-        line.add('[');
-        int begin = line.length();
+    private static void list(List<?> elements, Field field, Line line, KeyFilter.Scan keys) throws IOException {
+        line.json.writeStartArray();
         boolean whole = true;
-        for (int i = 0, n = message.getRepeatedFieldCount(field.descriptor); i < n; i++) {
-            var element = message.getRepeatedField(field.descriptor, i);
-            boolean shown = !line.isLong() || isChange(element);
-            whole &= shown;
-            if (!shown && !keys.wanted()) continue;
-            int end = line.length();
-            if (end > begin) line.add(',');
-            value(element, field, line, keys);
-            if (!shown) line.cut(end);
+        for (Object element : elements) {
+            if (!line.isLong() || isChange(element)) {
+                value(element, field, line, keys);
+                continue;
+            }
+            whole = false;
+            if (!keys.wanted()) continue;
+            try (var discarded = new Line()) {
+                value(element, field, discarded, keys);
+            }
         }
-        if (!whole) {
-            if (line.length() > begin) line.add(',');
-            line.text("…");
-        }
-        line.add(']');
+        if (!whole) line.json.writeString("…");
+        line.json.writeEndArray();
     }
 
     private static boolean isChange(Object element) {
         return element instanceof RequestOp op && op.getRequestCase() != RequestOp.RequestCase.REQUEST_RANGE;
     }
 
-    private static void value(Object value, Field field, Line line, KeyFilter.Scan keys) {
+    private static void value(Object value, Field field, Line line, KeyFilter.Scan keys) throws IOException {
         switch (value) {
             case ByteString bytes -> line.text(bytes);
             case Message message when field.nested != null -> field.nested.write(message, line, keys);
-            case Long number -> line.number(number);
-            case Integer number -> line.number(number);
-            case Boolean bool -> line.add(bool ? TRUE : FALSE);
-            default -> line.text(value.toString());
+            case Long number -> line.json.writeNumber(Long.toUnsignedString(number));
+            case Integer number -> line.json.writeNumber(number);
+            case Boolean bool -> line.json.writeBoolean(bool);
+            default -> line.text(ByteString.copyFromUtf8(value.toString()));
         }
     }
 

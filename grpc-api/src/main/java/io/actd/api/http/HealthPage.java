@@ -1,5 +1,6 @@
 package io.actd.api.http;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.Reads;
 import io.actd.protocol.api.AlarmType;
@@ -65,8 +66,9 @@ final class HealthPage {
     /** @param reason empty if all is well */
     static HttpResponse body(String reason) {
         boolean healthy = reason.isEmpty();
+        var escaped = String.valueOf(JsonStringEncoder.getInstance().quoteAsString(reason));
         // Both values are strings: clients compare them as such.
-        var body = "{\"health\":\"" + healthy + "\",\"reason\":\"" + Json.escaped(reason) + "\"}";
+        var body = "{\"health\":\"" + healthy + "\",\"reason\":\"" + escaped + "\"}";
         if (healthy) return Page.text(200, body);
         log.warn("/health error: {}", body);
         return Page.plainText(503, body + "\n");

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.EncoderBase;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.util.StringJoiner;
 
 /** Tab-separated time, level, logger, caller, message, then the fields as one JSON object (spec OP-84). */
 final class ConsoleEncoder extends EncoderBase<ILoggingEvent> {
@@ -23,14 +24,9 @@ final class ConsoleEncoder extends EncoderBase<ILoggingEvent> {
         if (logger != null) out.append('\t').append(logger);
         out.append('\t').append(Line.caller(event.getLoggerName()));
         out.append('\t').append(event.getFormattedMessage());
-        var fields = new StringBuilder();
-        Line.fields(event, (key, value) -> {
-            fields.append(fields.isEmpty() ? "{" : ", ");
-            Json.text(fields, key);
-            fields.append(": ");
-            Json.value(fields, value);
-        });
-        if (!fields.isEmpty()) out.append('\t').append(fields).append('}');
+        var fields = new StringJoiner(", ", "\t{", "}").setEmptyValue("");
+        Line.fields(event, (key, value) -> fields.add(Json.of(key) + ": " + Json.of(value)));
+        out.append(fields);
         return out.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
 

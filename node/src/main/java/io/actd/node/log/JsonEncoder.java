@@ -4,6 +4,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.EncoderBase;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** One JSON object a line with level, ts, caller and msg first (spec OP-83). */
 final class JsonEncoder extends EncoderBase<ILoggingEvent> {
@@ -17,22 +19,15 @@ final class JsonEncoder extends EncoderBase<ILoggingEvent> {
 
     @Override
     public byte[] encode(ILoggingEvent event) {
-        var out = new StringBuilder(256);
-        out.append("{\"level\":\"").append(Levels.name(event)).append("\",\"ts\":\"");
-        out.append(Line.time(event.getInstant(), zone)).append('"');
+        var line = new LinkedHashMap<String, @Nullable Object>();
+        line.put("level", Levels.name(event));
+        line.put("ts", Line.time(event.getInstant(), zone));
         var logger = Line.logger(event);
-        if (logger != null) out.append(",\"logger\":\"").append(logger).append('"');
-        out.append(",\"caller\":");
-        Json.text(out, Line.caller(event.getLoggerName()));
-        out.append(",\"msg\":");
-        Json.text(out, event.getFormattedMessage());
-        Line.fields(event, (key, value) -> {
-            out.append(',');
-            Json.text(out, key);
-            out.append(':');
-            Json.value(out, value);
-        });
-        return out.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
+        if (logger != null) line.put("logger", logger);
+        line.put("caller", Line.caller(event.getLoggerName()));
+        line.put("msg", event.getFormattedMessage());
+        Line.fields(event, line::putIfAbsent);
+        return (Json.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
