@@ -73,12 +73,8 @@ public final class BufferedBackend implements AutoCloseable {
         }
     }
 
-    /** As {@link Backend#forEach}, for a whole bucket. Writer thread. */
+    /** Passes each key and value of a bucket to {@code rows}, in order. */
     public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> rows) {
-        if (layers.pending.isEmpty() && layers.flushing == null) {
-            engine.forEach(bucket, new byte[0], null, rows);
-            return;
-        }
         try (var cursor = scan(bucket, new byte[0], null)) {
             while (cursor.next()) rows.accept(cursor.key(), cursor.value());
         }

@@ -9,7 +9,6 @@ import io.actd.environment.engine.WriteBatch;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
@@ -75,8 +73,6 @@ public final class LevelDbBackend implements Backend {
     private final Duration closePatience;
     private final UseGuard guard = new UseGuard();
     private volatile @Nullable Size lastSize;
-    /** Until then all rows are in tables: LevelDB makes a table of its log when it opens. */
-    private volatile boolean written;
 
     private volatile List<String> syncedLogs = List.of();
 
@@ -132,7 +128,7 @@ public final class LevelDbBackend implements Backend {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
             if (library == Library.LEVELDB) LevelDbLogs.check(new SystemDisk(), directory);
             var db = opener.open(directory.toFile(), options);
-            syncNames(db, disk, directory);
+            finishOpening(db, library, disk, directory);
             return new LevelDbBackend(library, db, directory.toFile(), clock, disk, closePatience);
         } catch (IOException | DBException e) {
             throw failed("cannot open " + library + " in " + directory, e);
@@ -149,8 +145,10 @@ public final class LevelDbBackend implements Backend {
         return open(other, clock, disk, Optional.of(library));
     }
 
-    private static void syncNames(DB db, Disk disk, Path directory) throws IOException {
+    private static void finishOpening(DB db, Library library, Disk disk, Path directory) throws IOException {
         try {
+            if (library == Library.LEVELDB)
+                LevelDbIndexes.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
             disk.syncDirectory(directory);
         } catch (IOException e) {
             db.close();
@@ -206,31 +204,6 @@ public final class LevelDbBackend implements Backend {
     }
 
     @Override
-    public void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
-        byte[][] last = {null};
-        if (library == Library.LEVELDB && !written) {
-            try (var tables = new TableScan(
-                    new SystemDisk(), directory.toPath(), guarded(() -> db.getProperty("leveldb.sstables")))) {
-                tables.tell((stored, value) -> {
-                    if (stored[0] != bucket.number()) return stored[0] < bucket.number();
-                    var key = Arrays.copyOfRange(stored, 1, stored.length);
-                    if (to != null && Arrays.compareUnsigned(key, to) >= 0) return false;
-                    if (last[0] == null && Arrays.compareUnsigned(key, from) < 0) return true;
-                    last[0] = key;
-                    rows.accept(key, value);
-                    return true;
-                });
-                return;
-            } catch (NoSuchFileException merged) {
-                // LevelDB reads the rest. It reports a table that is really lost.
-            } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
-            }
-        }
-        Backend.super.forEach(bucket, last[0] == null ? from : Arrays.copyOf(last[0], last[0].length + 1), to, rows);
-    }
-
-    @Override
     public View view() {
         guard.enter();
         boolean opened = false;
@@ -247,7 +220,6 @@ public final class LevelDbBackend implements Backend {
 
     @Override
     public void write(WriteBatch batch, boolean sync) {
-        written = true;
         this.<@Nullable Object>guarded(() -> {
             try (var rows = db.createWriteBatch()) {
                 long bytes = 0;
@@ -389,7 +361,9 @@ public final class LevelDbBackend implements Backend {
 
     private static UncheckedIOException failed(String where, Exception e) {
         var reason = where + ": " + e.getMessage();
-        boolean damaged = String.valueOf(e.getMessage()).contains("Corruption");
+        var message = String.valueOf(e.getMessage());
+        // LevelDB reports a table with a damaged footer as an invalid argument.
+        boolean damaged = message.contains("Corruption") || message.contains("not an sstable");
         return new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
     }
 

@@ -24,7 +24,6 @@ final class LevelDbLogs {
     private static final int CRC_MASK = 0xa282ead8;
     private static final int FULL = 1;
     private static final int FIRST = 2;
-    private static final int MIDDLE = 3;
     private static final int LAST = 4;
 
     private final Path path;
@@ -86,26 +85,6 @@ final class LevelDbLogs {
     static int masked(CRC32C crc) {
         int value = (int) crc.getValue();
         return (value >>> 15 | value << 17) + CRC_MASK;
-    }
-
-    /** A log with nothing but this record. */
-    static ByteBuffer of(ByteBuffer record) {
-        int blocks = record.remaining() / (BLOCK_BYTES - HEAD_BYTES) + 1;
-        var log = ByteBuffer.allocate(record.remaining() + blocks * HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        var crc = new CRC32C();
-        for (boolean first = true; first || record.hasRemaining(); first = false) {
-            int length = Math.min(record.remaining(), BLOCK_BYTES - HEAD_BYTES);
-            boolean last = length == record.remaining();
-            int start = log.position();
-            log.position(start + 4).putShort((short) length);
-            log.put((byte) (first ? last ? FULL : FIRST : last ? LAST : MIDDLE));
-            log.put(record.slice(record.position(), length));
-            record.position(record.position() + length);
-            crc.reset();
-            crc.update(log.slice(start + 6, 1 + length));
-            log.putInt(start, masked(crc));
-        }
-        return log.flip();
     }
 
     private boolean begins(int at) {

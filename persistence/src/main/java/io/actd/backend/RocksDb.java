@@ -74,7 +74,8 @@ final class RocksDb implements DB {
     }
 
     private static DBException failed(RocksDBException e) {
-        return new DBException(e.getMessage(), e);
+        var status = e.getStatus(); // LevelDB's messages begin with the status code too
+        return new DBException(status == null ? e.getMessage() : status.getCodeString() + ": " + e.getMessage(), e);
     }
 
     private static org.rocksdb.ReadOptions options(ReadOptions wanted) {

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -77,14 +76,13 @@ public final class SplitBackend implements Backend {
     private volatile Watermark readable;
 
     // Guarded by this.
-    private boolean mayHaveLeftovers;
+    private boolean mayHaveLeftovers = true;
     private boolean unsynced;
 
-    private SplitBackend(Backend main, Backend revisions, Failpoints failpoints, boolean prefilled) {
+    private SplitBackend(Backend main, Backend revisions, Failpoints failpoints) {
         this.main = main;
         this.revisions = revisions;
         this.failpoints = failpoints;
-        this.mayHaveLeftovers = !prefilled;
         this.watermark = Watermark.read(main);
         this.readable = watermark;
     }
@@ -93,9 +91,9 @@ public final class SplitBackend implements Backend {
      * Opens or creates a store of LevelDB or RocksDB.
      *
      * @param wanted empty: the library that made the store; for a new store, the best library for this machine
-     * @param prefilled for a tool that fills a new store: the revisions of a {@link SortedFill} count once their last one is put again
+     * @param alone for a tool that fills a new store and has the disk to itself
      */
-    static Backend open(Path directory, Environment environment, Optional<Library> wanted, boolean prefilled) {
+    static Backend open(Path directory, Environment environment, Optional<Library> wanted, boolean alone) {
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), wanted);
         Function<Path, Backend> opener = path -> {
             // The library would begin a new database there, and delete the tables that are left.
@@ -103,9 +101,9 @@ public final class SplitBackend implements Backend {
                     && Library.of(path.toFile()).isEmpty()) {
                 throw damaged(path, "its file CURRENT is missing");
             }
-            return prefilled ? main.openAnother(path).alone() : main.openAnother(path);
+            return alone ? main.openAnother(path).alone() : main.openAnother(path);
         };
-        return join(directory, main, opener, environment.failpoints(), prefilled);
+        return join(directory, main, opener, environment.failpoints());
     }
 
     /**
@@ -115,11 +113,10 @@ public final class SplitBackend implements Backend {
      * @throws UncheckedIOException if a database can not be opened, or has lost rows
      */
     public static Backend open(Path directory, Function<Path, Backend> databases, Failpoints failpoints) {
-        return join(directory, databases.apply(directory), databases, failpoints, false);
+        return join(directory, databases.apply(directory), databases, failpoints);
     }
 
-    private static Backend join(
-            Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints, boolean prefilled) {
+    private static Backend join(Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
         Backend revisions = null;
         try {
             // A store of an earlier version has its revisions in the main database, and keeps them there.
@@ -127,7 +124,7 @@ public final class SplitBackend implements Backend {
                 if (own.next()) return main;
             }
             revisions = opener.apply(directory.resolve(REVISIONS));
-            var store = new SplitBackend(main, revisions, failpoints, prefilled);
+            var store = new SplitBackend(main, revisions, failpoints);
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
                 throw damaged(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
@@ -153,12 +150,6 @@ public final class SplitBackend implements Backend {
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
         return bucket == Bucket.KEY ? revisions.scan(bucket, from, readable.limit(to)) : main.scan(bucket, from, to);
-    }
-
-    @Override
-    public void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
-        if (bucket == Bucket.KEY) revisions.forEach(bucket, from, readable.limit(to), rows);
-        else main.forEach(bucket, from, to, rows);
     }
 
     @Override

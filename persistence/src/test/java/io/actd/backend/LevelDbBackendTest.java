@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.base.Throwables;
 import io.actd.environment.Clock;
 import io.actd.environment.Disk;
 import io.actd.environment.SystemDisk;
 import io.actd.environment.engine.Backend;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
+import io.actd.raft.MemoryLost;
 import io.actd.testkit.disk.SimulatedDisk;
 import java.io.File;
 import java.io.IOException;
@@ -22,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -75,69 +77,42 @@ final class LevelDbBackendTest {
         }
     }
 
-    private static List<String> each(Backend backend, Runnable atFirstRow) {
-        var seen = new ArrayList<String>();
-        backend.forEach(Bucket.KEY, bytes("k2"), bytes("k8"), (key, value) -> {
-            if (seen.isEmpty()) atFirstRow.run();
-            seen.add(text(key) + "=" + Arrays.hashCode(value));
-        });
-        return seen;
-    }
-
-    /** Replaces and removes rows, so that the tables of several levels overlap. Returns the rows that {@link #each} must see. */
-    private static List<String> churn(Backend backend, TreeMap<String, Integer> model, Random random) {
+    /** Covers data blocks, the index block and the footer. */
+    @Test
+    void damagedTable_failsOrReturnsEveryRow() throws IOException {
+        var value = "v".repeat(3000);
         var batch = new WriteBatch();
-        for (int i = 0; i < 3000; i++) {
-            var key = "k" + random.nextInt(5000);
-            if (random.nextInt(4) == 0) {
-                model.remove(key);
-                batch.delete(Bucket.KEY, bytes(key));
-            } else {
-                var value = new byte[random.nextInt(i % 500 == 0 ? 400_000 : 4000)];
-                random.nextBytes(value);
-                model.put(key, Arrays.hashCode(value));
-                batch.put(Bucket.KEY, bytes(key), value);
-            }
-        }
-        batch.put(Bucket.META, bytes("k5"), bytes("other"));
-        backend.write(batch, true);
-        return model.subMap("k2", "k8").entrySet().stream()
-                .map(Object::toString)
-                .toList();
-    }
-
-    @Test
-    void forEach_seesTheNewestRows_alsoWhileTablesAreMerged() {
-        var model = new TreeMap<String, Integer>();
-        var random = new Random(1);
-        List<String> expected = List.of();
-        for (int round = 0; round < 7; round++) {
-            try (var backend = open()) {
-                assertEquals(expected, each(backend, () -> {}));
-                if (round % 3 == 2) assertEquals(expected, each(backend, () -> reclaim(backend)));
-                expected = churn(backend, model, random);
-                assertEquals(expected, each(backend, () -> {}));
-            }
-        }
-    }
-
-    @Test
-    void forEach_refusesADamagedTable() throws IOException {
+        for (int i = 0; i < 8; i++) batch.put(Bucket.KEY, bytes("k" + i), bytes(value));
+        var db = directory.resolve("db");
         try (var backend = open()) {
-            churn(backend, new TreeMap<>(), new Random(1));
+            backend.write(batch, true);
         }
         open().close();
-        for (var table : directory.resolve("db").toFile().listFiles((parent, name) -> name.endsWith(".sst"))) {
-            var content = Files.readAllBytes(table.toPath());
-            content[content.length / 2] ^= 1;
-            Files.write(table.toPath(), content);
+        var table = db.toFile()
+                .listFiles((parent, name) -> name.endsWith(".sst"))[0]
+                .toPath();
+        var content = Files.readAllBytes(table);
+        var data = IntStream.of(1000, 7000, 13_000, 19_000);
+        // RocksDB opens slowly, and verifies its index blocks itself.
+        var indexAndFooter = IntStream.range(content.length - (library == Library.LEVELDB ? 160 : 0), content.length);
+        int failures = 0;
+        for (int at : IntStream.concat(data, indexAndFooter).toArray()) {
+            var damaged = content.clone();
+            damaged[at] ^= 1;
+            Files.write(table, damaged);
+            try (var backend = open();
+                    var rows = backend.scan(Bucket.KEY, new byte[0], null)) {
+                for (int i = 0; i < 8; i++) {
+                    assertTrue(rows.next(), "byte " + at);
+                    assertEquals("k" + i + value, text(rows.key()) + text(rows.value()), "byte " + at);
+                    assertArrayEquals(bytes(value), backend.get(Bucket.KEY, bytes("k" + i)), "byte " + at);
+                }
+            } catch (UncheckedIOException e) {
+                assertTrue(Throwables.getCausalChain(e).stream().anyMatch(MemoryLost.class::isInstance), e::toString);
+                failures++;
+            }
         }
-        try (var backend = open()) {
-            var refused = assertThrows(UncheckedIOException.class, () -> each(backend, () -> {}));
-            assertTrue(
-                    refused.getMessage().contains(library == Library.LEVELDB ? "has a wrong checksum" : "checksum"),
-                    refused::toString);
-        }
+        assertTrue(failures >= 4, failures + " failures");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.actd.environment.engine;
 
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +12,6 @@ public interface Backend extends AutoCloseable {
 
     /** Rows with {@code from <= key < to} ({@code to} null: to the end), as of this call. Must be closed. */
     Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to);
-
-    /** Tells key and value of all rows of a {@link #scan}. For most of a bucket, it may be much faster before the first write. */
-    default void forEach(Bucket bucket, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> rows) {
-        try (var cursor = scan(bucket, from, to)) {
-            while (cursor.next()) rows.accept(cursor.key(), cursor.value());
-        }
-    }
 
     /** All rows as of this call, for several scans. Must be closed. */
     View view();
