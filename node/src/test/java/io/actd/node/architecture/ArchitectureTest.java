@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,27 @@ class ArchitectureTest {
                 uses.edges().stream()
                         .filter(use -> Graphs.reachableNodes(uses, use.target()).contains(use.source()))
                         .toList());
+    }
+
+    /** Covers main and test code of all modules. */
+    @Test
+    void libraries_areUsedThroughTheirPublicPackages() throws IOException {
+        var foreign = Pattern.compile(
+                "(?m)^(?:package (?!io\\.actd\\b)|import (?:static )?(?=[\\w.]+\\.(?:impl|internal)\\.))([\\w.$]+)");
+        var found = new TreeSet<String>();
+        for (var module : Objects.requireNonNull(new File("..").listFiles(file -> new File(file, "src").exists()))) {
+            try (var files = Files.walk(module.toPath().resolve("src"))) {
+                for (var file :
+                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
+                    foreign.matcher(Files.readString(file))
+                            .results()
+                            .forEach(name -> found.add(name.group(1) + " in " + file.getFileName()));
+                }
+            }
+        }
+        found.removeIf(use -> use.startsWith("org.apache.pekko.http.impl.engine.")); // the client port
+        found.remove("org.apache.pekko.remote.artery.tcp in TcpFraming.java");
+        assertEquals(List.of(), List.copyOf(found));
     }
 
     @Test
