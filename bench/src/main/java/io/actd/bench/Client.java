@@ -1,5 +1,6 @@
 package io.actd.bench;
 
+import io.actd.protocol.api.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -10,6 +11,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
@@ -30,7 +32,7 @@ final class Client implements AutoCloseable {
         this.token = token;
         channels = new ManagedChannel[connections];
         for (int i = 0; i < connections; i++) {
-            var channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
+            var channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                     .directExecutor()
                     .maxInboundMessageSize(1 << 28);
             channels[i] = (tls ? channel.sslContext(anyCertificate()) : channel.usePlaintext()).build();
@@ -84,7 +86,7 @@ final class Client implements AutoCloseable {
 
     /** Opens a connection now, so that no measured call has to. */
     void connect(int connection) {
-        await(connection, Rpcs.RANGE, Workloads.HOT_GET);
+        await(connection, KVGrpc.getRangeMethod(), Workloads.HOT_GET);
     }
 
     private <Q, A> A await(int connection, MethodDescriptor<Q, A> method, Q request) {

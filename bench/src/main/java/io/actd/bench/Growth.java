@@ -1,11 +1,10 @@
 package io.actd.bench;
 
-import static io.actd.bench.Rpcs.PUT;
-import static io.actd.bench.Rpcs.WATCH;
-
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.ClientCall;
@@ -108,7 +107,8 @@ record Growth(int seconds, int warmUpSeconds) {
 
     /** The connections take turns. */
     private Sample connections(Target target, int size) throws Exception {
-        return new ClosedLoop<>("", PUT, n -> put(n % KEYS, VALUE), size, IN_FLIGHT).run(target, seconds);
+        return new ClosedLoop<>("", KVGrpc.getPutMethod(), n -> put(n % KEYS, VALUE), size, IN_FLIGHT)
+                .run(target, seconds);
     }
 
     /** Each watch has its own key, so each Put makes one event. */
@@ -116,12 +116,13 @@ record Growth(int seconds, int warmUpSeconds) {
         var created = new CountDownLatch(size);
         try (var client = target.client(4)) {
             for (int first = 0; first < size; first += WATCHES_PER_STREAM) {
-                var call = client.open(first / WATCHES_PER_STREAM, WATCH, new ClientCall.Listener<>() {
-                    @Override
-                    public void onMessage(WatchResponse message) {
-                        if (message.getCreated() && !message.getCanceled()) created.countDown();
-                    }
-                });
+                var call = client.open(
+                        first / WATCHES_PER_STREAM, WatchGrpc.getWatchMethod(), new ClientCall.Listener<>() {
+                            @Override
+                            public void onMessage(WatchResponse message) {
+                                if (message.getCreated() && !message.getCanceled()) created.countDown();
+                            }
+                        });
                 for (int n = first; n < Math.min(size, first + WATCHES_PER_STREAM); n++) {
                     var watch = WatchCreateRequest.newBuilder().setKey(Workloads.key(PREFIX, n));
                     call.sendMessage(
@@ -139,7 +140,7 @@ record Growth(int seconds, int warmUpSeconds) {
     }
 
     private static Workload puts(LongFunction<PutRequest> puts) {
-        return new ClosedLoop<>("", PUT, puts, 4, IN_FLIGHT);
+        return new ClosedLoop<>("", KVGrpc.getPutMethod(), puts, 4, IN_FLIGHT);
     }
 
     private static long scattered(long n, int keys) {

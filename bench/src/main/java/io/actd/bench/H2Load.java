@@ -2,9 +2,11 @@ package io.actd.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +68,20 @@ record H2Load(
         }
     }
 
+    private String grpcPath() {
+        return "/" + (readsOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getPutMethod()).getFullMethodName();
+    }
+
+    /** The request behind gRPC's message prefix: not compressed, and its length. */
+    private byte[] grpcBody() {
+        var bytes = request.toByteArray();
+        return ByteBuffer.allocate(5 + bytes.length)
+                .put((byte) 0)
+                .putInt(bytes.length)
+                .put(bytes)
+                .array();
+    }
+
     private String jsonPath() {
         return readsOnly() ? "/v3/kv/range" : "/v3/kv/put";
     }
@@ -84,7 +100,7 @@ record H2Load(
     @Override
     public Sample run(Target target, int seconds) throws IOException, InterruptedException {
         var dir = target.newDirectory();
-        var body = Files.write(dir.resolve("request"), json ? jsonBody() : Rpcs.body(request));
+        var body = Files.write(dir.resolve("request"), json ? jsonBody() : grpcBody());
         double cpuBefore = target.cpuSeconds();
         long revisionBefore = Workloads.revision(target);
         var ports = target.ports(members);
@@ -105,7 +121,7 @@ record H2Load(
             if (http1) command.add("--h1");
             if (!target.token().isEmpty()) command.add((json ? "-Hauthorization: " : "-Htoken: ") + target.token());
             if (perSecond > 0) command.add("--rps=" + perSecond / connections);
-            command.add(target.url(port) + (json ? jsonPath() : Rpcs.path(request)));
+            command.add(target.url(port) + (json ? jsonPath() : grpcPath()));
             loads.add(new ProcessBuilder(command).redirectErrorStream(true).start());
         }
         long failed = 0;

@@ -1,14 +1,13 @@
 package io.actd.bench;
 
-import static io.actd.bench.Rpcs.KEEP_ALIVE;
-import static io.actd.bench.Rpcs.PUT;
-import static io.actd.bench.Rpcs.WATCH;
-
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.ClientCall;
@@ -38,7 +37,7 @@ final class Streams {
                 var created = new CountDownLatch(watchers);
                 var round = new Round();
                 for (int i = 0; i < watchers; i++) {
-                    var call = client.open(i, WATCH, new ClientCall.Listener<>() {
+                    var call = client.open(i, WatchGrpc.getWatchMethod(), new ClientCall.Listener<>() {
                         @Override
                         public void onMessage(WatchResponse message) {
                             if (message.getCreated()) created.countDown();
@@ -59,7 +58,7 @@ final class Streams {
                 long until = begun + seconds * 1_000_000_000L;
                 while (System.nanoTime() < until) {
                     var all = round.begin(watchers);
-                    client.ask(0, PUT, put, (answer, status) -> {});
+                    client.ask(0, KVGrpc.getPutMethod(), put, (answer, status) -> {});
                     all.get(30, TimeUnit.SECONDS);
                 }
                 return latencies.sample((System.nanoTime() - begun) / 1e9, target.cpuSeconds() - cpuBefore, target, 0);
@@ -100,7 +99,7 @@ final class Streams {
                 var ended = new CountDownLatch(leases);
                 for (int i = 0; i < leases; i++) {
                     var stream = new KeepAliveStream(ids.get(i), until, latencies, failed, ended);
-                    stream.begin(client.open(i, KEEP_ALIVE, stream));
+                    stream.begin(client.open(i, LeaseGrpc.getLeaseKeepAliveMethod(), stream));
                 }
                 ended.await();
                 return latencies.sample(

@@ -1,5 +1,7 @@
 package io.actd.bench;
 
+import io.actd.protocol.api.KVGrpc;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -10,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -81,10 +85,14 @@ final class Target implements AutoCloseable {
     }
 
     private void launch() throws IOException, InterruptedException {
+        // Fails, but loads the client's classes before the measurement begins.
+        callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT);
         long begun = System.nanoTime();
         for (var command : commands) processes.add(command.start());
         awaitPort(0);
-        while (!tls && !NewConnection.answers(clientPorts.getFirst(), Workloads.HOT_PUT)) {
+        while (!tls
+                && callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT)
+                        .isEmpty()) {
             if (System.nanoTime() - begun > START_TIMEOUT_NANOS) throw new IOException(name + " answers no Put");
             pause(POLL_MILLIS);
         }
@@ -141,6 +149,16 @@ final class Target implements AutoCloseable {
 
     Client client(int port, int connections) {
         return new Client(port, connections, tls, token);
+    }
+
+    /** Opens a connection for a single call, as a script with etcdctl does. Empty if the call fails. */
+    <Q, R> Optional<R> callOnce(int port, MethodDescriptor<Q, R> method, Q request) {
+        var result = new CompletableFuture<Optional<R>>();
+        try (var client = client(port, 1)) {
+            client.ask(0, method, request, (response, status) -> result.complete(Optional.ofNullable(response)));
+            return result.completeOnTimeout(Optional.empty(), 30, TimeUnit.SECONDS)
+                    .join();
+        }
     }
 
     /** The token of the user that makes all calls; empty without authentication. */

@@ -1,21 +1,20 @@
 package io.actd.bench;
 
-import static io.actd.bench.Rpcs.DEFRAGMENT;
-import static io.actd.bench.Rpcs.GRANT;
-import static io.actd.bench.Rpcs.LOCK;
-import static io.actd.bench.Rpcs.PUT;
-import static io.actd.bench.Rpcs.RANGE;
-import static io.actd.bench.Rpcs.WATCH;
 import static io.actd.bench.Workloads.HOT_GET;
 import static io.actd.bench.Workloads.HOT_PUT;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.grpc.ClientCall;
 import java.io.PrintStream;
@@ -105,12 +104,13 @@ final class Tasks {
             note(
                     target,
                     "median of their first 300 Puts at a follower",
-                    medianMillis(target, 300, () -> client.await(PUT, HOT_PUT)));
+                    medianMillis(target, 300, () -> client.await(KVGrpc.getPutMethod(), HOT_PUT)));
         }
     }
 
     private void connections(Target target) throws Exception {
-        Callable<Boolean> get = () -> NewConnection.answers(target.leaderPort(), HOT_GET);
+        Callable<Boolean> get = () -> target.callOnce(target.leaderPort(), KVGrpc.getRangeMethod(), HOT_GET)
+                .isPresent();
         try (var threads = Executors.newFixedThreadPool(8)) {
             for (int batch = 0; batch <= 5; batch++) {
                 long begun = System.nanoTime();
@@ -133,7 +133,8 @@ final class Tasks {
             long begun = System.nanoTime();
             for (int first = 0; first < keys; first += limit) {
                 var answer = client.await(
-                        RANGE, page.setKey(Workloads.key("l", first)).build());
+                        KVGrpc.getRangeMethod(),
+                        page.setKey(Workloads.key("l", first)).build());
                 if (answer.getKvsCount() != limit) throw new IllegalStateException("keys are missing");
             }
             note(target, "a page of 500 in a list of 400 000 keys", millisSince(begun) * limit / keys);
@@ -145,7 +146,7 @@ final class Tasks {
             note(
                     target,
                     "the last 10 of 200 000 keys, descending",
-                    medianMillis(target, 5, () -> client.await(RANGE, last)));
+                    medianMillis(target, 5, () -> client.await(KVGrpc.getRangeMethod(), last)));
         }
     }
 
@@ -161,7 +162,7 @@ final class Tasks {
         var level = new CompletableFuture<Void>();
         try (var client = target.client(1)) {
             long begun = System.nanoTime();
-            var call = client.open(0, WATCH, new ClientCall.Listener<>() {
+            var call = client.open(0, WatchGrpc.getWatchMethod(), new ClientCall.Listener<>() {
                 @Override
                 public void onMessage(WatchResponse message) {
                     if (missing.addAndGet(-message.getEventsCount()) <= 0) level.complete(null);
@@ -188,7 +189,7 @@ final class Tasks {
     private static void grant(Target target, int count, int ttlSeconds) throws InterruptedException {
         Workloads.askAll(
                 target,
-                GRANT,
+                LeaseGrpc.getLeaseGrantMethod(),
                 n -> LeaseGrantRequest.newBuilder()
                         .setID(n + 1)
                         .setTTL(ttlSeconds)
@@ -200,7 +201,9 @@ final class Tasks {
     private static void awaitCount(Target target, RangeRequest.Builder keys, int count) {
         long begun = System.nanoTime();
         try (var client = target.client(1)) {
-            while (client.await(RANGE, keys.setCountOnly(true).build()).getCount() != count) {
+            while (client.await(KVGrpc.getRangeMethod(), keys.setCountOnly(true).build())
+                            .getCount()
+                    != count) {
                 if (millisSince(begun) > 600_000) throw new IllegalStateException("there are never " + count + " keys");
                 Target.pause(20);
             }
@@ -217,7 +220,8 @@ final class Tasks {
         var queue = RangeRequest.newBuilder().setKey(lock.getName()).setRangeEnd(ByteString.copyFromUtf8("r"));
         try (var client = target.client(4)) {
             for (int caller = 1; caller <= callers; caller++) {
-                client.ask(caller, LOCK, lock.setLease(caller).build(), (answer, status) -> {});
+                client.ask(
+                        caller, LockGrpc.getLockMethod(), lock.setLease(caller).build(), (answer, status) -> {});
                 // etcd reads the whole queue for each caller, and would run out of memory with all of them at once.
                 if (caller % 100 == 0) awaitCount(target, queue, caller);
             }
@@ -242,7 +246,7 @@ final class Tasks {
                     puts.run(target, 2).maxMicros() / 1000);
             Workloads.compact(target);
             var done = CompletableFuture.runAsync(
-                    () -> operator.await(DEFRAGMENT, DefragmentRequest.getDefaultInstance()),
+                    () -> operator.await(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance()),
                     CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
             double slowest = 0;
             do slowest = Math.max(slowest, puts.run(target, 2).maxMicros());

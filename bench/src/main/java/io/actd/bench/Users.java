@@ -1,16 +1,11 @@
 package io.actd.bench;
 
-import com.google.protobuf.Message;
 import io.actd.protocol.api.AuthEnableRequest;
-import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
-import io.actd.protocol.api.AuthUserAddResponse;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.AuthenticateResponse;
 
 /** The user that makes all calls when authentication is on. */
 final class Users {
@@ -21,28 +16,22 @@ final class Users {
 
     static void enable(Target target) {
         try (var client = target.client(1)) {
-            ask(
-                    client,
-                    "UserAdd",
+            client.await(
+                    AuthGrpc.getUserAddMethod(),
                     AuthUserAddRequest.newBuilder()
                             .setName(NAME)
                             .setPassword(PASSWORD)
-                            .build(),
-                    AuthUserAddResponse.getDefaultInstance());
-            ask(
-                    client,
-                    "RoleAdd",
-                    AuthRoleAddRequest.newBuilder().setName(NAME).build(),
-                    AuthRoleAddResponse.getDefaultInstance());
-            ask(
-                    client,
-                    "UserGrantRole",
+                            .build());
+            client.await(
+                    AuthGrpc.getRoleAddMethod(),
+                    AuthRoleAddRequest.newBuilder().setName(NAME).build());
+            client.await(
+                    AuthGrpc.getUserGrantRoleMethod(),
                     AuthUserGrantRoleRequest.newBuilder()
                             .setUser(NAME)
                             .setRole(NAME)
-                            .build(),
-                    AuthUserGrantRoleResponse.getDefaultInstance());
-            ask(client, "AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.getDefaultInstance());
+                            .build());
+            client.await(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
         }
     }
 
@@ -53,12 +42,7 @@ final class Users {
                     .setName(NAME)
                     .setPassword(PASSWORD)
                     .build();
-            return ask(client, "Authenticate", login, AuthenticateResponse.getDefaultInstance())
-                    .getToken();
+            return client.await(AuthGrpc.getAuthenticateMethod(), login).getToken();
         }
-    }
-
-    private static <Q extends Message, A extends Message> A ask(Client client, String rpc, Q request, A answer) {
-        return client.await(Rpcs.unary("etcdserverpb.Auth/" + rpc, request, answer), request);
     }
 }

@@ -1,13 +1,5 @@
 package io.actd.bench;
 
-import static io.actd.bench.Rpcs.COMPACT;
-import static io.actd.bench.Rpcs.GRANT;
-import static io.actd.bench.Rpcs.LOCK;
-import static io.actd.bench.Rpcs.PUT;
-import static io.actd.bench.Rpcs.RANGE;
-import static io.actd.bench.Rpcs.STATUS;
-import static io.actd.bench.Rpcs.TXN;
-import static io.actd.bench.Rpcs.UNLOCK;
 import static io.actd.bench.Target.Members.ALL;
 import static io.actd.bench.Target.Members.FOLLOWER;
 import static io.actd.bench.Target.Members.LEADER;
@@ -15,19 +7,21 @@ import static io.actd.bench.Target.Members.LEADER;
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.UnlockRequest;
 import io.grpc.MethodDescriptor;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -63,11 +57,12 @@ final class Workloads {
                 H2Load.json("JSON Put, 100 in flight", HOT_PUT, 10, 10),
                 H2Load.json("JSON Get, 100 in flight", HOT_GET, 10, 10),
                 new LockAndUnlock("Lock and Unlock, 1 client"),
-                new ClosedLoop<>("Put, distinct keys, 500 in flight", PUT, n -> put("d", n), 4, 500),
-                new ClosedLoop<>("Txn (compare, put, get), 500 in flight", TXN, Workloads::txn, 4, 500),
+                new ClosedLoop<>("Put, distinct keys, 500 in flight", KVGrpc.getPutMethod(), n -> put("d", n), 4, 500),
+                new ClosedLoop<>(
+                        "Txn (compare, put, get), 500 in flight", KVGrpc.getTxnMethod(), Workloads::txn, 4, 500),
                 new ClosedLoop<>(
                         "Range of 10 000 keys, 4 in flight",
-                        RANGE,
+                        KVGrpc.getRangeMethod(),
                         n -> range("r").build(),
                         4,
                         4),
@@ -103,8 +98,10 @@ final class Workloads {
                         .build();
                 long until = System.nanoTime() + seconds * 1_000_000_000L;
                 return repeat(target, () -> System.nanoTime() < until, () -> {
-                    var held = client.await(LOCK, lock).getKey();
-                    client.await(UNLOCK, UnlockRequest.newBuilder().setKey(held).build());
+                    var held = client.await(LockGrpc.getLockMethod(), lock).getKey();
+                    client.await(
+                            LockGrpc.getUnlockMethod(),
+                            UnlockRequest.newBuilder().setKey(held).build());
                 });
             }
         }
@@ -125,7 +122,9 @@ final class Workloads {
 
     /** The id of a new lease that outlives the workload. */
     static long grant(Client client) {
-        return client.await(GRANT, LeaseGrantRequest.newBuilder().setTTL(600).build())
+        return client.await(
+                        LeaseGrpc.getLeaseGrantMethod(),
+                        LeaseGrantRequest.newBuilder().setTTL(600).build())
                 .getID();
     }
 
@@ -170,7 +169,7 @@ final class Workloads {
     /** The store's revision. */
     static long revision(Target target) {
         try (var client = target.client(1)) {
-            return client.await(RANGE, HOT_GET).getHeader().getRevision();
+            return client.await(KVGrpc.getRangeMethod(), HOT_GET).getHeader().getRevision();
         }
     }
 
@@ -178,7 +177,7 @@ final class Workloads {
     static void compact(Target target) {
         try (var client = target.client(1)) {
             client.await(
-                    COMPACT,
+                    KVGrpc.getCompactMethod(),
                     CompactionRequest.newBuilder()
                             .setRevision(revision(target))
                             .setPhysical(true)
@@ -189,7 +188,8 @@ final class Workloads {
     /** The term of the leader. */
     static long term(Target target) throws InterruptedException {
         target.findLeader();
-        return status(target, target.leaderPort())
+        return target.callOnce(
+                        target.leaderPort(), MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
                 .map(StatusResponse::getRaftTerm)
                 .orElseThrow();
     }
@@ -197,7 +197,7 @@ final class Workloads {
     /** Whether the member on this port leads. Waits until the member knows a leader. */
     static boolean leads(Target target, int port) throws InterruptedException {
         for (int attempt = 0; attempt < 200; attempt++) {
-            var status = status(target, port);
+            var status = target.callOnce(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             if (status.isPresent() && status.get().getLeader() != 0) {
                 return status.get().getLeader() == status.get().getHeader().getMemberId();
             }
@@ -206,27 +206,14 @@ final class Workloads {
         return false;
     }
 
-    /** The status of the member on this port; empty if it does not answer. */
-    private static Optional<StatusResponse> status(Target target, int port) {
-        var answered = new CompletableFuture<Optional<StatusResponse>>();
-        try (var client = target.client(port, 1)) {
-            client.ask(
-                    0,
-                    STATUS,
-                    StatusRequest.getDefaultInstance(),
-                    (answer, status) -> answered.complete(Optional.ofNullable(answer)));
-            return answered.join();
-        }
-    }
-
     /** Puts {@code count} keys; returns the time taken in seconds. */
     static double load(Target target, String prefix, int count) throws InterruptedException {
-        return askAll(target, PUT, n -> put(prefix, n), count, 200);
+        return askAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
     }
 
     /** Carries out Puts number 0 to {@code count} - 1, many in each transaction. */
     static void fill(Target target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
-        askAll(target, TXN, n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
+        askAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
     }
 
     static PutRequest put(String prefix, long n) {

@@ -1,6 +1,7 @@
 package io.actd.client;
 
 import io.actd.client.Refusals.Next;
+import io.actd.protocol.api.AuthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
@@ -113,7 +114,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
             }
             tried.add(endpoint);
         }
-        if (method == Wire.AUTHENTICATE) {
+        if (method == AuthGrpc.getAuthenticateMethod()) {
             begin(endpoint, "");
             return;
         }

@@ -2,6 +2,7 @@ package io.actd.client;
 
 import io.actd.client.Call.Effect;
 import io.actd.client.Settings.Login;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.grpc.MethodDescriptor;
@@ -69,7 +70,7 @@ final class Calls {
                 .setName(login.user())
                 .setPassword(login.password())
                 .build();
-        var call = call(Wire.AUTHENTICATE, request, AuthenticateResponse::getToken, Effect.READ);
+        var call = call(AuthGrpc.getAuthenticateMethod(), request, AuthenticateResponse::getToken, Effect.READ);
         var token = new CompletableFuture<String>();
         call.whenComplete((text, failure) -> {
             if (failure == null) token.complete(text);

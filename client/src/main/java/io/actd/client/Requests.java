@@ -2,11 +2,14 @@ package io.actd.client;
 
 import io.actd.client.Call.Effect;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.time.Duration;
@@ -29,7 +32,7 @@ final class Requests {
     }
 
     CompletableFuture<Result.Got> get(Op.Get get) {
-        var call = calls.call(Wire.RANGE, Wire.range(get), Wire::got, Effect.READ);
+        var call = calls.call(KVGrpc.getRangeMethod(), Wire.range(get), Wire::got, Effect.READ);
         if (get.revision() == 0) return call;
         var answer = new CompletableFuture<Result.Got>();
         call.whenComplete((got, failure) -> {
@@ -50,7 +53,7 @@ final class Requests {
                         .setStartRevision(get.revision()))
                 .build();
         calls.call(
-                        Wire.WATCH,
+                        WatchGrpc.getWatchMethod(),
                         watch,
                         WatchResponse::getCompactRevision,
                         Effect.READ,
@@ -76,16 +79,16 @@ final class Requests {
     }
 
     CompletableFuture<Result.Written> put(Op.Put put) {
-        return calls.call(Wire.PUT, Wire.put(put), Wire::written, Effect.ONCE);
+        return calls.call(KVGrpc.getPutMethod(), Wire.put(put), Wire::written, Effect.ONCE);
     }
 
     CompletableFuture<Result.Deleted> delete(Op.Delete delete) {
-        return calls.call(Wire.DELETE, Wire.delete(delete), Wire::deleted, Effect.ONCE);
+        return calls.call(KVGrpc.getDeleteRangeMethod(), Wire.delete(delete), Wire::deleted, Effect.ONCE);
     }
 
     CompletableFuture<Result.Committed> commit(Op.Txn txn, boolean repeatable, Duration timeout) {
         var effect = onlyReads(txn) ? Effect.READ : repeatable ? Effect.REPEATABLE : Effect.ONCE;
-        return calls.call(Wire.TXN, Wire.txn(txn), Wire::committed, effect, timeout);
+        return calls.call(KVGrpc.getTxnMethod(), Wire.txn(txn), Wire::committed, effect, timeout);
     }
 
     private static boolean onlyReads(Op op) {
@@ -101,25 +104,29 @@ final class Requests {
 
     CompletableFuture<Void> compact(long revision) {
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
-        return calls.call(Wire.COMPACT, request, done -> null, Effect.ONCE);
+        return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Effect.ONCE);
     }
 
     /** Grants a lease; its life may be longer than requested. If the answer is lost, the lease expires unused. */
     CompletableFuture<LeaseLife> grant(long seconds) {
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         return calls.call(
-                Wire.GRANT, request, answer -> new LeaseLife(answer.getID(), answer.getTTL()), Effect.REPEATABLE);
+                LeaseGrpc.getLeaseGrantMethod(),
+                request,
+                answer -> new LeaseLife(answer.getID(), answer.getTTL()),
+                Effect.REPEATABLE);
     }
 
     /** Renews a lease, and gives its remaining life in seconds; 0 if it has ended. */
     CompletableFuture<Long> keepAlive(long lease, Duration timeout) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-        return calls.call(Wire.KEEP_ALIVE, request, LeaseKeepAliveResponse::getTTL, Effect.READ, timeout);
+        return calls.call(
+                LeaseGrpc.getLeaseKeepAliveMethod(), request, LeaseKeepAliveResponse::getTTL, Effect.READ, timeout);
     }
 
     CompletableFuture<Void> revoke(long lease) {
         var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        return calls.call(Wire.REVOKE, request, done -> null, Effect.REPEATABLE);
+        return calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, done -> null, Effect.REPEATABLE);
     }
 
     /** A lease and its life in seconds. */

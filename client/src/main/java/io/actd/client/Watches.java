@@ -4,6 +4,7 @@ import io.actd.client.Refusals.Next;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.CallOptions;
@@ -310,7 +311,7 @@ final class Watches {
         Stream(Endpoint endpoint, String token) {
             this.endpoint = endpoint;
             this.token = token;
-            this.call = endpoint.channel.newCall(Wire.WATCH, CallOptions.DEFAULT);
+            this.call = endpoint.channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         }
 
         void start() {

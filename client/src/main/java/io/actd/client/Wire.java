@@ -1,21 +1,10 @@
 package io.actd.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.AuthenticateResponse;
-import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
-import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrantResponse;
-import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseKeepAliveResponse;
-import io.actd.protocol.api.LeaseRevokeRequest;
-import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -26,68 +15,12 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.protobuf.lite.ProtoLiteUtils;
 
 /** Translates between the types of this package and etcd's messages. */
 final class Wire {
-    static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
-            method(MethodType.UNARY, "KV/Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance());
-    static final MethodDescriptor<PutRequest, PutResponse> PUT =
-            method(MethodType.UNARY, "KV/Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance());
-    static final MethodDescriptor<DeleteRangeRequest, DeleteRangeResponse> DELETE = method(
-            MethodType.UNARY,
-            "KV/DeleteRange",
-            DeleteRangeRequest.getDefaultInstance(),
-            DeleteRangeResponse.getDefaultInstance());
-    static final MethodDescriptor<TxnRequest, TxnResponse> TXN =
-            method(MethodType.UNARY, "KV/Txn", TxnRequest.getDefaultInstance(), TxnResponse.getDefaultInstance());
-    static final MethodDescriptor<CompactionRequest, CompactionResponse> COMPACT = method(
-            MethodType.UNARY,
-            "KV/Compact",
-            CompactionRequest.getDefaultInstance(),
-            CompactionResponse.getDefaultInstance());
-    static final MethodDescriptor<WatchRequest, WatchResponse> WATCH = method(
-            MethodType.BIDI_STREAMING,
-            "Watch/Watch",
-            WatchRequest.getDefaultInstance(),
-            WatchResponse.getDefaultInstance());
-    static final MethodDescriptor<LeaseGrantRequest, LeaseGrantResponse> GRANT = method(
-            MethodType.UNARY,
-            "Lease/LeaseGrant",
-            LeaseGrantRequest.getDefaultInstance(),
-            LeaseGrantResponse.getDefaultInstance());
-    static final MethodDescriptor<LeaseRevokeRequest, LeaseRevokeResponse> REVOKE = method(
-            MethodType.UNARY,
-            "Lease/LeaseRevoke",
-            LeaseRevokeRequest.getDefaultInstance(),
-            LeaseRevokeResponse.getDefaultInstance());
-    static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE = method(
-            MethodType.BIDI_STREAMING,
-            "Lease/LeaseKeepAlive",
-            LeaseKeepAliveRequest.getDefaultInstance(),
-            LeaseKeepAliveResponse.getDefaultInstance());
-    static final MethodDescriptor<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE = method(
-            MethodType.UNARY,
-            "Auth/Authenticate",
-            AuthenticateRequest.getDefaultInstance(),
-            AuthenticateResponse.getDefaultInstance());
-
     private Wire() {}
-
-    static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> method(
-            MethodType type, String name, Q request, A answer) {
-        return MethodDescriptor.<Q, A>newBuilder()
-                .setType(type)
-                .setFullMethodName("etcdserverpb." + name)
-                .setRequestMarshaller(ProtoLiteUtils.marshaller(request))
-                .setResponseMarshaller(ProtoLiteUtils.marshaller(answer))
-                .build();
-    }
 
     /** Whether only a member that knows a leader should accept the request; others would let the client wait. */
     static boolean needsLeader(Object request) {

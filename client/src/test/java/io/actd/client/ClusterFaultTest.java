@@ -6,14 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Call.Effect;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.api.MoveLeaderResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,17 +48,6 @@ class ClusterFaultTest {
     private static final Duration HANGS = TIMEOUT.multipliedBy(4);
     /** The limit for starts of members, elections of leaders and watches that change their member. */
     private static final Duration LATEST = Duration.ofMinutes(2);
-
-    private static final MethodDescriptor<StatusRequest, StatusResponse> STATUS = Wire.method(
-            MethodType.UNARY,
-            "Maintenance/Status",
-            StatusRequest.getDefaultInstance(),
-            StatusResponse.getDefaultInstance());
-    private static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER = Wire.method(
-            MethodType.UNARY,
-            "Maintenance/MoveLeader",
-            MoveLeaderRequest.getDefaultInstance(),
-            MoveLeaderResponse.getDefaultInstance());
 
     private final List<Member> members = new ArrayList<>();
     private final BlockingQueue<Change> told = new LinkedBlockingQueue<>();
@@ -113,7 +101,7 @@ class ClusterFaultTest {
         }
 
         StatusResponse status() {
-            return ask(STATUS, StatusRequest.getDefaultInstance());
+            return ask(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         }
 
         long id() {
@@ -122,7 +110,7 @@ class ClusterFaultTest {
 
         void handOver(Member next) {
             ask(
-                    MOVE_LEADER,
+                    MaintenanceGrpc.getMoveLeaderMethod(),
                     MoveLeaderRequest.newBuilder().setTargetID(next.id()).build());
         }
 

@@ -3,9 +3,11 @@ package io.actd.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
@@ -77,10 +79,10 @@ class LaggingMemberTest {
         int port = Ports.free();
         var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                 .addService(ServerServiceDefinition.builder("etcdserverpb.KV")
-                        .addMethod(Wire.RANGE, ServerCalls.asyncUnaryCall(this::range))
+                        .addMethod(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall(this::range))
                         .build())
                 .addService(ServerServiceDefinition.builder("etcdserverpb.Watch")
-                        .addMethod(Wire.WATCH, ServerCalls.asyncBidiStreamingCall(this::watch))
+                        .addMethod(WatchGrpc.getWatchMethod(), ServerCalls.asyncBidiStreamingCall(this::watch))
                         .build())
                 .build()
                 .start();

@@ -5,19 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.MessageLite;
 import io.actd.client.Call.Effect;
 import io.actd.protocol.api.AuthEnableRequest;
-import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
-import io.actd.protocol.api.AuthUserAddResponse;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.testkit.Authority;
 import io.actd.testkit.Ports;
-import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.MethodDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,38 +32,29 @@ class SecurityTest {
     @TempDir
     Path dir;
 
-    private static void ask(Store store, String name, MessageLite request, MessageLite answer) {
-        store.calls()
-                .call(
-                        Wire.method(MethodType.UNARY, "Auth/" + name, request, answer),
-                        request,
-                        done -> done,
-                        Effect.ONCE)
-                .join();
+    private static <Q> void ask(Store store, MethodDescriptor<Q, ?> method, Q request) {
+        store.calls().call(method, request, done -> done, Effect.ONCE).join();
     }
 
     private static void user(Store store, String name, String role) {
         ask(
                 store,
-                "UserAdd",
+                AuthGrpc.getUserAddMethod(),
                 AuthUserAddRequest.newBuilder()
                         .setName(name)
                         .setPassword("secret")
-                        .build(),
-                AuthUserAddResponse.getDefaultInstance());
+                        .build());
         ask(
                 store,
-                "RoleAdd",
-                AuthRoleAddRequest.newBuilder().setName(role).build(),
-                AuthRoleAddResponse.getDefaultInstance());
+                AuthGrpc.getRoleAddMethod(),
+                AuthRoleAddRequest.newBuilder().setName(role).build());
         ask(
                 store,
-                "UserGrantRole",
+                AuthGrpc.getUserGrantRoleMethod(),
                 AuthUserGrantRoleRequest.newBuilder()
                         .setUser(name)
                         .setRole(role)
-                        .build(),
-                AuthUserGrantRoleResponse.getDefaultInstance());
+                        .build());
     }
 
     @ParameterizedTest
@@ -82,11 +69,7 @@ class SecurityTest {
                 store.put("a", "1"); // a client with a login also works while authentication is off
                 user(store, "root", "root");
                 user(store, "guest", "nobody");
-                ask(
-                        store,
-                        "AuthEnable",
-                        AuthEnableRequest.getDefaultInstance(),
-                        AuthEnableResponse.getDefaultInstance());
+                ask(store, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
                 store.put("a", "2");
                 store.watch(prefix("a"), notes);
                 try (var guest = Store.connect(settings.withLogin("guest", "secret"));

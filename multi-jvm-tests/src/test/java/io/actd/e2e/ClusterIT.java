@@ -7,18 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberListRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
@@ -139,7 +143,9 @@ class ClusterIT {
                         .build();
                 assertEquals(
                         "FAILED_PRECONDITION: etcdserver: not leader",
-                        assertThrows(StatusRuntimeException.class, () -> client.call(Rpc.MOVE_LEADER, back))
+                        assertThrows(
+                                        StatusRuntimeException.class,
+                                        () -> client.call(MaintenanceGrpc.getMoveLeaderMethod(), back))
                                 .getMessage());
             }
         });
@@ -395,7 +401,7 @@ class ClusterIT {
         try (EtcdClient client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
             MemberListRequest list =
                     MemberListRequest.newBuilder().setLinearizable(linearizable).build();
-            return client.call(Rpc.MEMBER_LIST, list).getMembersCount();
+            return client.call(ClusterGrpc.getMemberListMethod(), list).getMembersCount();
         }
     }
 
@@ -413,14 +419,14 @@ class ClusterIT {
             WatchCreateRequest create = WatchCreateRequest.newBuilder()
                     .setKey(EtcdClient.bytes("by-m1"))
                     .build();
-            refusesForWantOfALeader(channel, Rpc.RANGE, range);
+            refusesForWantOfALeader(channel, KVGrpc.getRangeMethod(), range);
             refusesForWantOfALeader(
                     channel,
-                    Rpc.WATCH,
+                    WatchGrpc.getWatchMethod(),
                     WatchRequest.newBuilder().setCreateRequest(create).build());
             refusesForWantOfALeader(
                     channel,
-                    Rpc.LEASE_KEEP_ALIVE,
+                    LeaseGrpc.getLeaseKeepAliveMethod(),
                     LeaseKeepAliveRequest.newBuilder().setID(1).build());
         }
     }

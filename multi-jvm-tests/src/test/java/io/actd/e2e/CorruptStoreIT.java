@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.backend.Engine;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
@@ -17,6 +16,7 @@ import io.actd.environment.Failpoints;
 import io.actd.environment.SystemDisk;
 import io.actd.environment.engine.Bucket;
 import io.actd.environment.engine.WriteBatch;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;
@@ -119,7 +119,10 @@ class CorruptStoreIT {
     private static String localAnswer(EtcdClient client) {
         var local = RangeRequest.newBuilder().setKey(EtcdClient.bytes(KEY)).setSerializable(true);
         try {
-            return client.call(Rpc.RANGE, local.build()).getKvs(0).getValue().toStringUtf8();
+            return client.call(KVGrpc.getRangeMethod(), local.build())
+                    .getKvs(0)
+                    .getValue()
+                    .toStringUtf8();
         } catch (StatusRuntimeException refused) {
             return String.valueOf(refused.getStatus().getDescription());
         }

@@ -6,7 +6,6 @@ import io.actd.check.KeyRange;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.DuplexStream;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.cluster.Cluster;
 import io.actd.e2e.load.Load;
 import io.actd.e2e.load.Recording;
@@ -15,8 +14,10 @@ import io.actd.e2e.load.Verdict;
 import io.actd.e2e.score.Counts;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
@@ -98,11 +99,12 @@ class CrashIT {
                 .setRangeEnd(KeyRange.ZERO)
                 .setRevision(revision)
                 .build();
-        return client.call(Rpc.RANGE, all).getKvsList();
+        return client.call(KVGrpc.getRangeMethod(), all).getKvsList();
     }
 
     private static List<Event> watch(EtcdClient client, long revision, int howMany) {
-        try (DuplexStream<WatchRequest, WatchResponse> watch = DuplexStream.open(client.channel(), Rpc.WATCH)) {
+        try (DuplexStream<WatchRequest, WatchResponse> watch =
+                DuplexStream.open(client.channel(), WatchGrpc.getWatchMethod())) {
             watch.send(WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder()
                             .setKey(KeyRange.ZERO)

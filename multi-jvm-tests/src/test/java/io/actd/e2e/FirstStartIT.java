@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.cluster.Cluster;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
@@ -159,19 +159,21 @@ class FirstStartIT {
                 .setIsLearner(true)
                 .build();
         try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
-            return client.call(Rpc.MEMBER_ADD, request).getMember().getID();
+            return client.call(ClusterGrpc.getMemberAddMethod(), request)
+                    .getMember()
+                    .getID();
         }
     }
 
     private static void promote(ServerProcess at, long id) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(id).build();
-        untilDone(at, Rpc.MEMBER_PROMOTE, request, "can only promote a learner member");
+        untilDone(at, ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
     }
 
     private static void remove(ServerProcess at, long id) {
         MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
-        untilDone(at, Rpc.MEMBER_REMOVE, request, "member not found");
+        untilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
     }
 
     /** Asks until the change is made. The text is the error of a member that has already made it. */

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.Ports;
 import io.grpc.StatusRuntimeException;
@@ -204,7 +204,7 @@ class LostDiskIT {
                 .setCountOnly(true)
                 .build();
         try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
-            return Await.answer("count", TIMEOUT, () -> client.call(Rpc.RANGE, all))
+            return Await.answer("count", TIMEOUT, () -> client.call(KVGrpc.getRangeMethod(), all))
                     .getCount();
         }
     }

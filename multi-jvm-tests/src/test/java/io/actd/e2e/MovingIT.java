@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
@@ -88,12 +89,12 @@ class MovingIT {
     private static void fill(ServerProcess member, int keys) throws Exception {
         try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
             client.call(
-                    Rpc.LEASE_GRANT,
+                    LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000).build());
             for (int round = 0; round < 2; round++) {
                 List<Future<TxnResponse>> answers = new ArrayList<>();
                 for (int from = 0; from < keys / (round + 1); from += KEYS_PER_TXN) {
-                    answers.add(client.send(Rpc.TXN, puts(from, round)));
+                    answers.add(client.send(KVGrpc.getTxnMethod(), puts(from, round)));
                     if (answers.size() % 50 == 0) answers.getLast().get();
                 }
                 for (var answer : answers) answer.get();

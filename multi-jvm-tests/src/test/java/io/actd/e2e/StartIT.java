@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.Members;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -124,7 +124,7 @@ class StartIT {
         Members.put(first, "k", "v");
         try (EtcdClient client = EtcdClient.connect(first.endpoint())) {
             client.call(
-                    Rpc.MEMBER_ADD,
+                    ClusterGrpc.getMemberAddMethod(),
                     MemberAddRequest.newBuilder().addPeerURLs(added.peerUrl()).build());
         }
         first.kill9();

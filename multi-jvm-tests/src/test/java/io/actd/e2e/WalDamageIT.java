@@ -12,7 +12,7 @@ import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.e2e.wal.WalFile;
-import io.etcd.jetcd.api.KeyValue;
+import io.actd.protocol.mvcc.KeyValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

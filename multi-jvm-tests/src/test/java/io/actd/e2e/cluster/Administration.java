@@ -2,9 +2,10 @@ package io.actd.e2e.cluster;
 
 import com.google.protobuf.Message;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MoveLeaderRequest;
@@ -31,19 +32,24 @@ final class Administration {
 
     /** Only the leader accepts this (spec MT-12). It gives up if the other member is too far behind. */
     void tryMoveLeader(long to) {
-        tryTo(Rpc.MOVE_LEADER, MoveLeaderRequest.newBuilder().setTargetID(to).build(), "");
+        tryTo(
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MoveLeaderRequest.newBuilder().setTargetID(to).build(),
+                "");
     }
 
     /** Removes a member. */
     Optional<Boolean> tryRemove(long id) {
         return tryTo(
-                Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build(), "member not found");
+                ClusterGrpc.getMemberRemoveMethod(),
+                MemberRemoveRequest.newBuilder().setID(id).build(),
+                "member not found");
     }
 
     /** Adds a voter. */
     Optional<Boolean> tryAdd(String peerUrl) {
         return tryTo(
-                Rpc.MEMBER_ADD,
+                ClusterGrpc.getMemberAddMethod(),
                 MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build(),
                 URL_KNOWN);
     }
@@ -54,7 +60,7 @@ final class Administration {
                 .addPeerURLs(peerUrl)
                 .setIsLearner(true)
                 .build();
-        return tryTo(Rpc.MEMBER_ADD, request, URL_KNOWN);
+        return tryTo(ClusterGrpc.getMemberAddMethod(), request, URL_KNOWN);
     }
 
     /** Disarms the NOSPACE alarm of a member. */
@@ -64,7 +70,7 @@ final class Administration {
                 .setMemberID(id)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();
-        return tryTo(Rpc.ALARM, request, "");
+        return tryTo(MaintenanceGrpc.getAlarmMethod(), request, "");
     }
 
     /** The text is the error after an earlier attempt that was carried out although its answer was lost. */

@@ -3,7 +3,6 @@ package io.actd.e2e.cluster;
 import com.google.protobuf.ByteString;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.load.Server;
 import io.actd.e2e.server.ServerConfig;
 import io.actd.e2e.server.ServerProcess;
@@ -11,6 +10,8 @@ import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.e2e.wal.WalFile;
 import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.StatusRequest;
@@ -313,7 +314,7 @@ public final class Member implements Server {
             return Optional.empty();
         }
         try (EtcdClient client = connect()) {
-            StatusResponse status = client.call(Rpc.STATUS, StatusRequest.getDefaultInstance());
+            StatusResponse status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             id = status.getHeader().getMemberId();
             return Optional.of(status);
         } catch (StatusRuntimeException notNow) {
@@ -345,7 +346,7 @@ public final class Member implements Server {
                 .setSerializable(serializable)
                 .build();
         try (EtcdClient client = connect()) {
-            return client.call(Rpc.RANGE, request).getKvsList().stream()
+            return client.call(KVGrpc.getRangeMethod(), request).getKvsList().stream()
                     .map(pair -> pair.getValue().toStringUtf8())
                     .findFirst();
         } catch (StatusRuntimeException notNow) {
@@ -360,7 +361,7 @@ public final class Member implements Server {
                 .setValue(ByteString.copyFromUtf8(value))
                 .build();
         try (EtcdClient client = connect()) {
-            client.call(Rpc.PUT, request);
+            client.call(KVGrpc.getPutMethod(), request);
         }
     }
 
@@ -373,7 +374,8 @@ public final class Member implements Server {
         try (EtcdClient client = connect()) {
             HashKVRequest request =
                     HashKVRequest.newBuilder().setRevision(revision).build();
-            return OptionalInt.of(client.call(Rpc.HASH_KV, request).getHash());
+            return OptionalInt.of(
+                    client.call(MaintenanceGrpc.getHashKVMethod(), request).getHash());
         } catch (StatusRuntimeException notYet) {
             return OptionalInt.empty();
         }

@@ -2,21 +2,20 @@ package io.actd.e2e.differential;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
 import io.actd.check.KeyRange;
-import io.actd.e2e.client.NewerFields;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.LeaseRevokeResponse;
-import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeRequest.SortOrder;
-import io.etcd.jetcd.api.RangeRequest.SortTarget;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.ResponseOp;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
+import io.actd.protocol.api.LeaseLeasesResponse;
+import io.actd.protocol.api.LeaseStatus;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeRequest.SortOrder;
+import io.actd.protocol.api.RangeRequest.SortTarget;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,8 +32,13 @@ final class Canonical {
         if (request instanceof TxnRequest txn && answer instanceof TxnResponse results) {
             return txn(txn, results);
         }
-        if (answer instanceof LeaseRevokeResponse leases) {
-            return leases(leases);
+        if (answer instanceof LeaseLeasesResponse leases) {
+            return leases.toBuilder() // spec L-17
+                    .clearLeases()
+                    .addAllLeases(leases.getLeasesList().stream()
+                            .sorted(Comparator.comparingLong(LeaseStatus::getID))
+                            .toList())
+                    .build();
         }
         if (answer instanceof LeaseTimeToLiveResponse left) {
             return left.toBuilder() // spec L-16
@@ -44,16 +48,6 @@ final class Canonical {
                     .build();
         }
         return answer;
-    }
-
-    /** Sorts the leases in an answer to LeaseLeases, because their order is not specified (spec L-17). */
-    private static Message leases(LeaseRevokeResponse response) {
-        UnknownFieldSet.Field.Builder sorted = UnknownFieldSet.Field.newBuilder();
-        NewerFields.leases(response).stream().sorted(KeyRange.ORDER).forEach(sorted::addLengthDelimited);
-        return response.toBuilder()
-                .setUnknownFields(
-                        UnknownFieldSet.newBuilder().addField(2, sorted.build()).build())
-                .build();
     }
 
     private static Message withoutIds(Message response) {

@@ -2,8 +2,8 @@ package io.actd.e2e.differential;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.WatchResponse;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
 import java.util.List;
 
 /** Formats differences for the failure message. */

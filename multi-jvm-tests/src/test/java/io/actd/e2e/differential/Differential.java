@@ -3,16 +3,16 @@ package io.actd.e2e.differential;
 import com.google.protobuf.Message;
 import io.actd.check.KeyRange;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.NewerFields;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.StatusRequest;
-import io.etcd.jetcd.api.WatchResponse;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -89,7 +89,7 @@ public final class Differential {
                 new Step.Call<>(KVGrpc.getPutMethod(), put),
                 new Step.AwaitWatches(),
                 new Step.Call<>(KVGrpc.getRangeMethod(), all),
-                new Step.Call<>(NewerFields.LEASE_LEASES, StatusRequest.getDefaultInstance()),
+                new Step.Call<>(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()),
                 new Step.Call<>(MaintenanceGrpc.getHashKVMethod(), HashKVRequest.getDefaultInstance()));
     }
 

@@ -2,18 +2,17 @@ package io.actd.e2e.differential;
 
 import com.google.protobuf.ByteString;
 import io.actd.check.KeyRange;
-import io.actd.e2e.client.NewerFields;
-import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.StatusRequest;
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -87,7 +86,8 @@ final class Generator {
                                 .setKeys(random.nextBoolean())
                                 .build()));
             case 7 -> planned.add(new Step.KeepAlive(lease));
-            case 8 -> planned.add(new Step.Call<>(NewerFields.LEASE_LEASES, StatusRequest.getDefaultInstance()));
+            case 8 ->
+                planned.add(new Step.Call<>(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
             default -> oddGrant();
         }
     }
@@ -132,7 +132,7 @@ final class Generator {
             watchId(stream, create);
         }
         if (random.nextInt(4) == 0) {
-            NewerFields.fragment(create);
+            create.setFragment(true);
         }
         planned.add(new Step.OpenWatch(stream, create.build()));
     }
@@ -144,12 +144,12 @@ final class Generator {
                 .filter(id -> id.stream() == stream && id.id() != 0)
                 .findAny();
         if (inUse.isPresent() && random.nextBoolean()) {
-            NewerFields.watchId(create, inUse.get().id());
+            create.setWatchId(inUse.get().id());
             return;
         }
         long id = random.nextInt(4) == 0 ? -2 - random.nextInt(1000) : 1_000 + random.nextInt(1_000_000);
         if (!store.wasUsed(stream, id)) {
-            NewerFields.watchId(create, id);
+            create.setWatchId(id);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.actd.e2e.differential;
 
 import com.google.protobuf.Message;
-import io.etcd.jetcd.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchCreateRequest;
 import io.grpc.MethodDescriptor;
 
 /** A step that both servers take. */

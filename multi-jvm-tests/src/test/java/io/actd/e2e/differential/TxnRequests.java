@@ -1,9 +1,8 @@
 package io.actd.e2e.differential;
 
-import io.actd.e2e.client.NewerFields;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
 import java.util.SplittableRandom;
 
 /** Random transactions, some nested and some invalid. */
@@ -82,14 +81,9 @@ final class TxnRequests {
             case 1 -> compare.setCreateRevision(requests.revision()).build();
             case 2 -> compare.setModRevision(requests.revision()).build();
             case 3 -> compare.setValue(requests.value()).build();
-            case NewerFields.LEASE_TARGET -> lease(compare);
+            case 4 ->
+                compare.setLease(random.nextBoolean() ? 0 : requests.lease()).build();
             default -> compare.build();
         };
-    }
-
-    private Compare lease(Compare.Builder compare) {
-        int target = compare.getTargetValue();
-        NewerFields.lease(compare, random.nextBoolean() ? 0 : requests.lease());
-        return compare.setTargetValue(target).build();
     }
 }

@@ -1,8 +1,8 @@
 package io.actd.e2e.load;
 
 import io.actd.e2e.client.Await;
-import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.KVGrpc;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -65,6 +65,6 @@ final class Compactor {
                 .setRevision(revision)
                 .setPhysical(random.nextBoolean())
                 .build();
-        return client.call(Rpc.COMPACT, request).isKnown();
+        return client.call(KVGrpc.getCompactMethod(), request).isKnown();
     }
 }

@@ -6,9 +6,11 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
-import io.grpc.MethodDescriptor;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +154,16 @@ public final class Flood {
                 permits.release();
             }
         };
-        MethodDescriptor<Message, Message> method = Rpc.of(request);
-        Futures.addCallback(connection.sendPatiently(method, request), callback, MoreExecutors.directExecutor());
+        var response =
+                switch (request) {
+                    case PutRequest put -> connection.sendPatiently(KVGrpc.getPutMethod(), put);
+                    case RangeRequest range -> connection.sendPatiently(KVGrpc.getRangeMethod(), range);
+                    case DeleteRangeRequest delete -> connection.sendPatiently(KVGrpc.getDeleteRangeMethod(), delete);
+                    case TxnRequest txn -> connection.sendPatiently(KVGrpc.getTxnMethod(), txn);
+                    default ->
+                        throw new IllegalArgumentException(
+                                request.getDescriptorForType().getName());
+                };
+        Futures.addCallback(response, callback, MoreExecutors.directExecutor());
     }
 }

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.actd.check.History;
 import io.actd.check.KeyRange;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -41,7 +41,9 @@ final class JetcdWire implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         ClientCall<Q, R> call = next.newCall(method, options);
-        return method.getFullMethodName().equals(Rpc.WATCH.getFullMethodName()) ? new Heard<>(call) : call;
+        return method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())
+                ? new Heard<>(call)
+                : call;
     }
 
     private final class Heard<Q, R> extends SimpleForwardingClientCall<Q, R> {

@@ -8,12 +8,13 @@ import com.google.protobuf.Message;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.client.ResponseLength;
-import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.PutRequest;
@@ -187,7 +188,7 @@ public final class LargeRequests {
     public void fillValues() {
         for (int i = 0; i < VALUES; i++) {
             var put = put(key(i)).setValue(VALUE).build();
-            Await.answer("a large put", TIMEOUT, () -> client.call(Rpc.PUT, put));
+            Await.answer("a large put", TIMEOUT, () -> client.call(KVGrpc.getPutMethod(), put));
         }
     }
 
@@ -197,7 +198,7 @@ public final class LargeRequests {
                 .setKey(key(0))
                 .setRangeEnd(key(VALUES))
                 .setPrevKv(true);
-        return client.call(ResponseLength.of(Rpc.DELETE_RANGE), delete.build());
+        return client.call(ResponseLength.of(KVGrpc.getDeleteRangeMethod()), delete.build());
     }
 
     /** Opens watches with {@code prev_kv} on the large values, with and without {@code fragment}, and never reads them. */
@@ -215,7 +216,7 @@ public final class LargeRequests {
 
     private void revokeManyKeys() {
         var grant = LeaseGrantRequest.newBuilder().setTTL(3600).build();
-        long lease = Await.answer("a lease", TIMEOUT, () -> client.call(Rpc.LEASE_GRANT, grant))
+        long lease = Await.answer("a lease", TIMEOUT, () -> client.call(LeaseGrpc.getLeaseGrantMethod(), grant))
                 .getID();
         var suffix = "k".repeat(random.nextInt(100));
         send(200, n -> txn(

@@ -1,8 +1,9 @@
 package io.actd.e2e.load;
 
 import com.google.protobuf.ByteString;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.PutRequest;
@@ -68,7 +69,7 @@ final class LeaseHolder {
                 .setValue(ByteString.copyFromUtf8("held by " + client.number() + " as " + lease))
                 .setLease(lease)
                 .build();
-        if (!client.call(Rpc.PUT, put).isKnown()) {
+        if (!client.call(KVGrpc.getPutMethod(), put).isKnown()) {
             client.moveOn();
         }
     }
@@ -79,7 +80,7 @@ final class LeaseHolder {
         try {
             client.connection()
                     .call(
-                            Rpc.LEASE_GRANT,
+                            LeaseGrpc.getLeaseGrantMethod(),
                             LeaseGrantRequest.newBuilder()
                                     .setID(lease)
                                     .setTTL(ttlSeconds)
@@ -100,7 +101,7 @@ final class LeaseHolder {
         try {
             LeaseKeepAliveResponse answer = client.connection()
                     .first(
-                            Rpc.LEASE_KEEP_ALIVE,
+                            LeaseGrpc.getLeaseKeepAliveMethod(),
                             LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             long now = System.nanoTime();
             book.note(answer.getTTL() > 0 ? life.renewed(sent, now) : life.refused(now));

@@ -4,8 +4,9 @@ import com.google.protobuf.ByteString;
 import io.actd.check.History;
 import io.actd.check.Reigns;
 import io.actd.e2e.client.Await;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.server.Target;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -82,24 +83,27 @@ public final class Load {
         Client client = new Client(recording.nextClient(), servers, first, recording);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("writer", client, () -> switch (requests.choose(16)) {
-            case 0 -> client.call(Rpc.RANGE, requests.past(seen())).isKnown();
-            case 1 -> client.call(Rpc.RANGE, requests.one(false)).isKnown();
-            case 2, 3 -> client.call(Rpc.DELETE_RANGE, requests.delete()).isKnown();
-            case 4, 5, 6, 7, 8 -> client.call(Rpc.TXN, requests.txn(seen())).isKnown();
+            case 0 ->
+                client.call(KVGrpc.getRangeMethod(), requests.past(seen())).isKnown();
+            case 1 -> client.call(KVGrpc.getRangeMethod(), requests.one(false)).isKnown();
+            case 2, 3 ->
+                client.call(KVGrpc.getDeleteRangeMethod(), requests.delete()).isKnown();
+            case 4, 5, 6, 7, 8 ->
+                client.call(KVGrpc.getTxnMethod(), requests.txn(seen())).isKnown();
             // etcd 3.4 repeats a revocation after some crashes (compare track
             // record D8), so only actd is tested with them.
             case 9 -> Target.underTest() != Target.ACTD || revokeAndGrantAgain(client, requests.revoke());
-            default -> client.call(Rpc.PUT, requests.put()).isKnown();
+            default -> client.call(KVGrpc.getPutMethod(), requests.put()).isKnown();
         });
     }
 
     /** Revokes a lease and grants it again. Another client may do the same at once. Grants change no revision: not recorded. */
     private static boolean revokeAndGrantAgain(Client client, LeaseRevokeRequest revoke) {
-        if (!client.call(Rpc.LEASE_REVOKE, revoke).isKnown()) {
+        if (!client.call(LeaseGrpc.getLeaseRevokeMethod(), revoke).isKnown()) {
             return false;
         }
         try {
-            client.connection().call(Rpc.LEASE_GRANT, RandomRequests.grantAgain(revoke));
+            client.connection().call(LeaseGrpc.getLeaseGrantMethod(), RandomRequests.grantAgain(revoke));
             return true;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION; // the lease exists already
@@ -110,11 +114,13 @@ public final class Load {
         Client client = new Client(recording.nextClient(), List.of(server), 0, recording);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("reader", client, () -> switch (requests.choose(8)) {
-            case 0 -> client.call(Rpc.RANGE, requests.all(false)).isKnown();
-            case 1 -> client.call(Rpc.RANGE, requests.all(true)).isKnown();
-            case 2 -> client.call(Rpc.RANGE, requests.past(seen())).isKnown();
-            case 3, 4 -> client.call(Rpc.RANGE, requests.one(true)).isKnown();
-            default -> client.call(Rpc.RANGE, requests.one(false)).isKnown();
+            case 0 -> client.call(KVGrpc.getRangeMethod(), requests.all(false)).isKnown();
+            case 1 -> client.call(KVGrpc.getRangeMethod(), requests.all(true)).isKnown();
+            case 2 ->
+                client.call(KVGrpc.getRangeMethod(), requests.past(seen())).isKnown();
+            case 3, 4 ->
+                client.call(KVGrpc.getRangeMethod(), requests.one(true)).isKnown();
+            default -> client.call(KVGrpc.getRangeMethod(), requests.one(false)).isKnown();
         });
     }
 
@@ -353,7 +359,7 @@ public final class Load {
         for (Server server : servers) {
             try (Client client = new Client(recording.nextClient(), List.of(server), 0, recording)) {
                 Await.until("a put goes through at " + server.identity(), PATIENCE, () -> {
-                    boolean done = client.call(Rpc.PUT, lastWords(client.number())) == Outcome.ANSWERED;
+                    boolean done = client.call(KVGrpc.getPutMethod(), lastWords(client.number())) == Outcome.ANSWERED;
                     if (!done) {
                         client.moveOn();
                     }

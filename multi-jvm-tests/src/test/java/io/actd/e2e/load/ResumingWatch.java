@@ -4,9 +4,9 @@ import io.actd.check.History;
 import io.actd.check.KeyRange;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
@@ -121,7 +121,8 @@ final class ResumingWatch {
         }
 
         void run(EtcdClient connection, BooleanSupplier ended) {
-            ClientCall<WatchRequest, WatchResponse> call = connection.channel().newCall(Rpc.WATCH, CallOptions.DEFAULT);
+            ClientCall<WatchRequest, WatchResponse> call =
+                    connection.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
             call.start(this, new Metadata());
             call.request(Integer.MAX_VALUE);
             call.sendMessage(WatchRequest.newBuilder()

@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
@@ -36,18 +37,22 @@ public final class SpaceUser implements AutoCloseable {
 
     /** Writes the pairs and the lease, which must succeed. */
     public void takesSpace() {
-        client.call(Rpc.LEASE_GRANT, grant(LEASE));
-        client.call(Rpc.PUT, put("a"));
-        client.call(Rpc.PUT, put("k"));
+        client.call(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE));
+        client.call(KVGrpc.getPutMethod(), put("a"));
+        client.call(KVGrpc.getPutMethod(), put("k"));
     }
 
     /** Sends every kind of request that needs space. Each must be refused. */
     public void isRefusedSpace() {
         RequestOp.Builder putting = RequestOp.newBuilder().setRequestPut(put("refused"));
-        isRefused(Rpc.PUT, put("refused"));
-        isRefused(Rpc.TXN, TxnRequest.newBuilder().addSuccess(putting).build());
-        isRefused(Rpc.TXN, TxnRequest.newBuilder().addFailure(putting).build());
-        isRefused(Rpc.LEASE_GRANT, grant(LEASE + 1));
+        isRefused(KVGrpc.getPutMethod(), put("refused"));
+        isRefused(
+                KVGrpc.getTxnMethod(),
+                TxnRequest.newBuilder().addSuccess(putting).build());
+        isRefused(
+                KVGrpc.getTxnMethod(),
+                TxnRequest.newBuilder().addFailure(putting).build());
+        isRefused(LeaseGrpc.getLeaseGrantMethod(), grant(LEASE + 1));
     }
 
     private <Q extends Message, R extends Message> void isRefused(MethodDescriptor<Q, R> method, Q request) {
@@ -59,7 +64,7 @@ public final class SpaceUser implements AutoCloseable {
 
     /** Checks that reads still work. */
     public void canRead() {
-        ask(Rpc.RANGE, get());
+        ask(KVGrpc.getRangeMethod(), get());
     }
 
     /** Makes a call that may be repeated, and tries again while the server is unavailable. */
@@ -69,23 +74,26 @@ public final class SpaceUser implements AutoCloseable {
 
     /** Checks that the data of {@link #takesSpace} is there: a pair can be read and the lease can be kept alive. */
     public void hasItsSpace() {
-        assertEquals("of k", client.call(Rpc.RANGE, get()).getKvs(0).getValue().toStringUtf8());
+        assertEquals(
+                "of k",
+                client.call(KVGrpc.getRangeMethod(), get()).getKvs(0).getValue().toStringUtf8());
         LeaseKeepAliveRequest alive =
                 LeaseKeepAliveRequest.newBuilder().setID(LEASE).build();
-        assertTrue(client.first(Rpc.LEASE_KEEP_ALIVE, alive).getTTL() > 0);
+        assertTrue(client.first(LeaseGrpc.getLeaseKeepAliveMethod(), alive).getTTL() > 0);
     }
 
     /** Sends every kind of request that frees space: revoke, delete and compact. Each must succeed. */
     public void givesSpaceBack() {
         client.call(
-                Rpc.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setID(LEASE).build());
-        assertEquals(1, client.call(Rpc.DELETE_RANGE, delete()).getDeleted());
+                LeaseGrpc.getLeaseRevokeMethod(),
+                LeaseRevokeRequest.newBuilder().setID(LEASE).build());
+        assertEquals(1, client.call(KVGrpc.getDeleteRangeMethod(), delete()).getDeleted());
         TxnRequest deletes = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete()))
                 .build();
-        long revision = client.call(Rpc.TXN, deletes).getHeader().getRevision();
+        long revision = client.call(KVGrpc.getTxnMethod(), deletes).getHeader().getRevision();
         client.call(
-                Rpc.COMPACT,
+                KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder()
                         .setRevision(revision)
                         .setPhysical(true)

@@ -6,14 +6,15 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import io.etcd.jetcd.api.KeyValue;
+import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -109,7 +110,7 @@ public final class WatcherCrowd implements AutoCloseable {
                 .setValue(EtcdClient.bytes(String.format(Locale.ROOT, "%0200d", System.nanoTime())))
                 .build();
         Futures.addCallback(
-                writer.sendPatiently(Rpc.PUT, request),
+                writer.sendPatiently(KVGrpc.getPutMethod(), request),
                 new FutureCallback<PutResponse>() {
                     @Override
                     public void onSuccess(PutResponse answer) {
@@ -182,7 +183,7 @@ public final class WatcherCrowd implements AutoCloseable {
             this.keys = keys;
             this.stops = stops;
             this.versions = new long[keys.size()];
-            call = connection.channel().newCall(Rpc.WATCH, CallOptions.DEFAULT);
+            call = connection.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
             call.start(this, new Metadata());
             call.request(1);
             for (int i = 0; i < keys.size(); i++) {

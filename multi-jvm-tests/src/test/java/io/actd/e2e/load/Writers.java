@@ -2,7 +2,7 @@ package io.actd.e2e.load;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;
@@ -83,7 +83,7 @@ public final class Writers implements AutoCloseable {
                     .setKey(EtcdClient.bytes("writer " + i + "/"))
                     .setRangeEnd(EtcdClient.bytes("writer " + i + "0"))
                     .build();
-            for (KeyValue pair : client.call(Rpc.RANGE, ofOne).getKvsList()) {
+            for (KeyValue pair : client.call(KVGrpc.getRangeMethod(), ofOne).getKvsList()) {
                 acknowledged.remove(pair.getKey().toStringUtf8());
                 if (pair.getVersion() != 1) {
                     wrong.add(pair.getKey().toStringUtf8() + " written " + pair.getVersion() + " times");

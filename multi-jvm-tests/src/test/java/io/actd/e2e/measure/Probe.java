@@ -6,8 +6,8 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
 import io.actd.e2e.cluster.Member;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import java.time.Duration;
@@ -63,7 +63,7 @@ final class Probe implements AutoCloseable {
                 .build();
         long sent = System.nanoTime();
         Futures.addCallback(
-                connection.send(Rpc.PUT, put),
+                connection.send(KVGrpc.getPutMethod(), put),
                 new FutureCallback<PutResponse>() {
                     @Override
                     public void onSuccess(PutResponse response) {

@@ -2,10 +2,10 @@ package io.actd.e2e.server;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.client.EtcdClient;
-import io.actd.e2e.client.Rpc;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
-import io.etcd.jetcd.api.PutResponse;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public final class Members {
     /** The status of a member, if it answers. */
     public static Optional<StatusResponse> status(ServerProcess member) {
         try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
-            return Optional.of(client.call(Rpc.STATUS, StatusRequest.getDefaultInstance()));
+            return Optional.of(client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException e) {
             return Optional.empty();
         }

@@ -1,34 +1,29 @@
 package io.actd.node.discovery;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import io.actd.node.config.DiscoveryFlags;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.KVGrpc.KVBlockingStub;
 import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;
-import io.grpc.CallOptions;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The running cluster in which founders store their names and find those of the others. Blocking; asks one endpoint after the
@@ -75,38 +70,25 @@ final class Registry implements AutoCloseable {
                 .setRangeEnd(ByteString.copyFromUtf8(end))
                 .setSortTarget(RangeRequest.SortTarget.CREATE)
                 .setSortOrder(RangeRequest.SortOrder.ASCEND);
-        return call("KV/Range", request.build(), RangeResponse.getDefaultInstance())
-                .getKvsList();
+        return call(kv -> kv.range(request.build())).getKvsList();
     }
 
     void put(String key, String value) {
         var request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFrom(value, StandardCharsets.UTF_8));
-        call("KV/Put", request.build(), PutResponse.getDefaultInstance());
+        call(kv -> kv.put(request.build()));
     }
 
     /** @throws StatusRuntimeException of the last endpoint, if none answers */
-    private <Q extends Message, R extends Message> R call(String method, Q request, R response) {
+    private <R> R call(Function<KVBlockingStub, R> rpc) {
         for (int tried = 1; ; tried++) {
             try {
                 var channel = channels.get(current);
-                if (flags.user().isEmpty()) return call(channel, new Metadata(), method, request, response);
-                var login = AuthenticateRequest.newBuilder()
-                        .setName(flags.user().get())
-                        .setPassword(flags.password())
-                        .build();
-                var header = new Metadata();
-                header.put(
-                        TOKEN,
-                        call(
-                                        channel,
-                                        new Metadata(),
-                                        "Auth/Authenticate",
-                                        login,
-                                        AuthenticateResponse.getDefaultInstance())
-                                .getToken());
-                return call(channel, header, method, request, response);
+                var login = MetadataUtils.newAttachHeadersInterceptor(authenticate(channel));
+                return rpc.apply(KVGrpc.newBlockingStub(channel)
+                        .withInterceptors(login)
+                        .withDeadlineAfter(flags.requestTimeout()));
             } catch (StatusRuntimeException e) {
                 if (!isPassing(e) || tried == channels.size()) throw e;
                 current = (current + 1) % channels.size();
@@ -114,23 +96,17 @@ final class Registry implements AutoCloseable {
         }
     }
 
-    private <Q extends Message, R extends Message> R call(
-            ManagedChannel channel, Metadata header, String method, Q request, R response) {
-        var descriptor = MethodDescriptor.<Q, R>newBuilder()
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName("etcdserverpb." + method)
-                .setRequestMarshaller(ProtoUtils.marshaller(defaultOf(request)))
-                .setResponseMarshaller(ProtoUtils.marshaller(response))
+    /** Returns the metadata with a new token; empty if the flags name no user. */
+    private Metadata authenticate(ManagedChannel channel) {
+        var metadata = new Metadata();
+        if (flags.user().isEmpty()) return metadata;
+        var request = AuthenticateRequest.newBuilder()
+                .setName(flags.user().get())
+                .setPassword(flags.password())
                 .build();
-        var patience =
-                CallOptions.DEFAULT.withDeadlineAfter(flags.requestTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        var withHeader = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(header));
-        return ClientCalls.blockingUnaryCall(withHeader, descriptor, patience, request);
-    }
-
-    @SuppressWarnings("unchecked") // of the same class, by its contract
-    private static <Q extends Message> Q defaultOf(Q message) {
-        return (Q) message.getDefaultInstanceForType();
+        var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(flags.requestTimeout());
+        metadata.put(TOKEN, auth.authenticate(request).getToken());
+        return metadata;
     }
 
     /** Whether another endpoint, or the same one later, may answer. */

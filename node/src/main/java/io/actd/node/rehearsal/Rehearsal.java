@@ -3,6 +3,7 @@ package io.actd.node.rehearsal;
 import com.google.protobuf.ByteString;
 import io.actd.node.log.Logging;
 import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
@@ -51,22 +52,22 @@ public final class Rehearsal {
         try (var clients = trained.connect();
                 var others = partner.connect()) {
             clients.watch("rehearsal/", "rehearsal0");
-            long trainedId = clients.ask(Requests.PUT, Rehearsal::put, MANY, IN_FLIGHT)
+            long trainedId = clients.ask(KVGrpc.getPutMethod(), Rehearsal::put, MANY, IN_FLIGHT)
                     .getHeader()
                     .getMemberId();
-            clients.ask(Requests.RANGE, Rehearsal::range, MANY, IN_FLIGHT);
-            clients.ask(Requests.TXN, Rehearsal::txn, SOME, IN_FLIGHT);
-            clients.ask(Requests.RANGE, Rehearsal::page, SOME / 4, 1);
+            clients.ask(KVGrpc.getRangeMethod(), Rehearsal::range, MANY, IN_FLIGHT);
+            clients.ask(KVGrpc.getTxnMethod(), Rehearsal::txn, SOME, IN_FLIGHT);
+            clients.ask(KVGrpc.getRangeMethod(), Rehearsal::page, SOME / 4, 1);
             for (int i = 0; i < RESUMED_WATCHES; i++) {
                 try (var late = trained.connect()) {
                     late.watchHistory("rehearsal/", "rehearsal0", MANY);
                 }
             }
-            clients.ask(Requests.RANGE_STREAM, Rehearsal::range, SOME / 10, 1);
+            clients.ask(KVGrpc.getRangeStreamMethod(), Rehearsal::range, SOME / 10, 1);
             for (int i = 0; i < SOME / 4; i++) {
                 try (var brief = trained.connect()) {
                     if (i % 2 == 0) brief.watch("json", "jsoo");
-                    brief.ask(Requests.RANGE, Rehearsal::range, 1, 1);
+                    brief.ask(KVGrpc.getRangeMethod(), Rehearsal::range, 1, 1);
                 }
             }
             for (int i = 0; i < MANY / 4; i++) {
@@ -90,10 +91,10 @@ public final class Rehearsal {
     }
 
     private static void askSome(Requests clients) throws InterruptedException {
-        clients.ask(Requests.PUT, Rehearsal::put, SOME, IN_FLIGHT);
-        clients.ask(Requests.RANGE, Rehearsal::range, SOME, IN_FLIGHT);
-        clients.ask(Requests.PUT, Rehearsal::put, SOME / 4, 1);
-        clients.ask(Requests.RANGE, Rehearsal::range, SOME / 4, 1);
+        clients.ask(KVGrpc.getPutMethod(), Rehearsal::put, SOME, IN_FLIGHT);
+        clients.ask(KVGrpc.getRangeMethod(), Rehearsal::range, SOME, IN_FLIGHT);
+        clients.ask(KVGrpc.getPutMethod(), Rehearsal::put, SOME / 4, 1);
+        clients.ask(KVGrpc.getRangeMethod(), Rehearsal::range, SOME / 4, 1);
     }
 
     private static PutRequest put(int number) {

@@ -2,18 +2,12 @@ package io.actd.node.rehearsal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MemberAddRequest;
-import io.actd.protocol.api.MemberAddResponse;
 import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.api.MoveLeaderResponse;
-import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.PutResponse;
-import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.RangeStreamResponse;
-import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.grpc.CallOptions;
@@ -21,10 +15,8 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,26 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to one member. Every method fails with {@link IllegalStateException}. */
 final class Requests implements AutoCloseable {
-    static final MethodDescriptor<PutRequest, PutResponse> PUT =
-            unary("KV/Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance());
-    static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
-            unary("KV/Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance());
-    /** For ranges that are short enough for one message. */
-    static final MethodDescriptor<RangeRequest, RangeStreamResponse> RANGE_STREAM =
-            unary("KV/RangeStream", RangeRequest.getDefaultInstance(), RangeStreamResponse.getDefaultInstance());
-
-    static final MethodDescriptor<TxnRequest, TxnResponse> TXN =
-            unary("KV/Txn", TxnRequest.getDefaultInstance(), TxnResponse.getDefaultInstance());
-    private static final MethodDescriptor<MemberAddRequest, MemberAddResponse> ADD =
-            unary("Cluster/MemberAdd", MemberAddRequest.getDefaultInstance(), MemberAddResponse.getDefaultInstance());
-    private static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE = unary(
-            "Maintenance/MoveLeader", MoveLeaderRequest.getDefaultInstance(), MoveLeaderResponse.getDefaultInstance());
-    private static final MethodDescriptor<WatchRequest, WatchResponse> WATCH = method(
-            "Watch/Watch",
-            MethodType.BIDI_STREAMING,
-            WatchRequest.getDefaultInstance(),
-            WatchResponse.getDefaultInstance());
-
     private final ManagedChannel channel;
     private final Deadline deadline;
 
@@ -90,7 +62,7 @@ final class Requests implements AutoCloseable {
     }
 
     private void watch(String key, String end, long startRevision, ClientCall.Listener<WatchResponse> listener) {
-        var call = channel.newCall(WATCH, CallOptions.DEFAULT);
+        var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         call.start(listener, new Metadata());
         call.request(Integer.MAX_VALUE);
         call.sendMessage(WatchRequest.newBuilder()
@@ -104,13 +76,15 @@ final class Requests implements AutoCloseable {
     /** Adds a voter; answers its id. */
     long addMember(String peerUrl) throws InterruptedException {
         var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build();
-        return ask(ADD, number -> request, 1, 1).getMember().getID();
+        return ask(ClusterGrpc.getMemberAddMethod(), number -> request, 1, 1)
+                .getMember()
+                .getID();
     }
 
     /** Asks this member, which must lead, to hand over. */
     void moveLeader(long to) throws InterruptedException {
         var request = MoveLeaderRequest.newBuilder().setTargetID(to).build();
-        ask(MOVE, number -> request, 1, 1);
+        ask(MaintenanceGrpc.getMoveLeaderMethod(), number -> request, 1, 1);
     }
 
     /** Sends requests 0 to {@code howMany} - 1, so many at a time, and waits for all answers; returns the last one. */
@@ -173,21 +147,6 @@ final class Requests implements AutoCloseable {
                 throw new IllegalStateException(method.getFullMethodName() + " was not answered: " + failure);
             return answer;
         }
-    }
-
-    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> unary(
-            String name, Q request, A answer) {
-        return method(name, MethodType.UNARY, request, answer);
-    }
-
-    private static <Q extends Message, A extends Message> MethodDescriptor<Q, A> method(
-            String name, MethodType type, Q request, A answer) {
-        return MethodDescriptor.<Q, A>newBuilder()
-                .setType(type)
-                .setFullMethodName("etcdserverpb." + name)
-                .setRequestMarshaller(ProtoUtils.marshaller(request))
-                .setResponseMarshaller(ProtoUtils.marshaller(answer))
-                .build();
     }
 
     @Override
