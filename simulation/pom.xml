@@ -11,7 +11,6 @@
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
   <build>

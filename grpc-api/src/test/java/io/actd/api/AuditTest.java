@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -69,9 +68,9 @@ class AuditTest {
             return room;
         }
 
-        JsonObject next() throws InterruptedException {
+        JsonNode next() throws InterruptedException {
             await("a line", () -> !all.isEmpty());
-            return JsonParser.parseString(all.remove()).getAsJsonObject();
+            return Json.parse(all.remove());
         }
     }
 
@@ -96,17 +95,17 @@ class AuditTest {
         try (var server = start(EnumSet.allOf(Kind.class))) {
             put(server, "a \"key\"\n€", SECRET);
             var line = lines.next();
-            assertEquals("/etcdserverpb.KV/Put", line.get("rpc").getAsString());
+            assertEquals("/etcdserverpb.KV/Put", line.get("rpc").asText());
             assertEquals("{\"key\":\"a \\\"key\\\"\\n€\"}", line.get("request").toString());
-            assertEquals("OK", line.get("code").getAsString());
-            assertEquals(2, line.get("revision").getAsLong());
-            assertTrue(line.get("address").getAsString().startsWith("127.0.0.1:"));
-            assertTrue(line.get("us").getAsLong() >= 0);
-            assertTrue(line.get("ts").getAsString().matches("20..-..-..T..:..:..\\....Z"), line.toString());
+            assertEquals("OK", line.get("code").asText());
+            assertEquals(2, line.get("revision").asLong());
+            assertTrue(line.get("address").asText().startsWith("127.0.0.1:"));
+            assertTrue(line.get("us").asLong() >= 0);
+            assertTrue(line.get("ts").asText().matches("20..-..-..T..:..:..\\....Z"), line.toString());
             LiveServer.refusal(() -> get(server, "", ""));
             var refused = lines.next();
-            assertEquals("InvalidArgument", refused.get("code").getAsString());
-            assertEquals("etcdserver: key is not provided", refused.get("error").getAsString());
+            assertEquals("InvalidArgument", refused.get("code").asText());
+            assertEquals("etcdserver: key is not provided", refused.get("error").asText());
         }
     }
 
@@ -122,8 +121,8 @@ class AuditTest {
             assertEquals(
                     "{\"key\":\"/\",\"range_end\":\"/b\"}",
                     lines.next().get("request").toString());
-            assertEquals("/etcdserverpb.KV/Put", lines.next().get("rpc").getAsString());
-            assertEquals("/etcdserverpb.KV/DeleteRange", lines.next().get("rpc").getAsString());
+            assertEquals("/etcdserverpb.KV/Put", lines.next().get("rpc").asText());
+            assertEquals("/etcdserverpb.KV/DeleteRange", lines.next().get("rpc").asText());
         }
     }
 
@@ -138,7 +137,7 @@ class AuditTest {
             txn.addSuccess(RequestOp.newBuilder()
                     .setRequestRange(RangeRequest.newBuilder().setKey(bytes("secret"))));
             server.call("etcdserverpb.KV/Txn", txn.build(), TxnResponse.getDefaultInstance());
-            var ops = lines.next().getAsJsonObject("request").getAsJsonArray("success");
+            var ops = lines.next().get("request").get("success");
             assertTrue(ops.size() < 20);
             assertTrue(
                     ops.toString().endsWith("{\"request_delete_range\":{\"key\":\"evidence\"}},\"…\"]"),
@@ -173,7 +172,7 @@ class AuditTest {
             for (var method : methods) {
                 call(server, method);
                 var line = lines.next();
-                assertTrue(line.get("rpc").getAsString().endsWith("/" + method.getName()), line.toString());
+                assertTrue(line.get("rpc").asText().endsWith("/" + method.getName()), line.toString());
                 assertFalse(line.toString().contains(SECRET), line.toString());
             }
         }

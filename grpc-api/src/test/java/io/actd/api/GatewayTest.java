@@ -8,8 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
@@ -72,8 +71,8 @@ class GatewayTest {
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).get(30, TimeUnit.SECONDS);
     }
 
-    private static JsonObject json(HttpResponse<String> response) {
-        return JsonParser.parseString(response.body()).getAsJsonObject();
+    private static JsonNode json(HttpResponse<String> response) {
+        return Json.parse(response.body());
     }
 
     private static String base64(String text) {
@@ -99,14 +98,7 @@ class GatewayTest {
         put("two", ByteString.copyFromUtf8("2"));
         var response = post("/v3/kv/range", "{\"key\":\"" + base64("two") + "\"}");
         assertEquals(HttpClient.Version.HTTP_2, response.version());
-        assertEquals(
-                base64("2"),
-                json(response)
-                        .getAsJsonArray("kvs")
-                        .get(0)
-                        .getAsJsonObject()
-                        .get("value")
-                        .getAsString());
+        assertEquals(base64("2"), json(response).get("kvs").get(0).get("value").asText());
     }
 
     @Test
@@ -129,13 +121,13 @@ class GatewayTest {
         var text = post("/v3/kv/range", "{" + range + "}");
         assertFalse(text.body().contains(" "), "like a short answer, it has no spaces");
         var all = json(text);
-        assertEquals(25, all.getAsJsonArray("kvs").size());
-        assertEquals("25", all.get("count").getAsString());
+        assertEquals(25, all.get("kvs").size());
+        assertEquals("25", all.get("count").asText());
         var some = json(post("/v3/kv/range", "{" + range + ",\"limit\":9}"));
-        assertEquals(9, some.getAsJsonArray("kvs").size());
-        assertTrue(some.get("more").getAsBoolean());
+        assertEquals(9, some.get("kvs").size());
+        assertTrue(some.get("more").asBoolean());
         var none = json(post("/v3/kv/range", "{" + range + ",\"min_mod_revision\":\"9000\"}"));
-        assertEquals("[header, count]", none.keySet().toString());
+        assertEquals("[header, count]", Json.fieldNames(none).toString());
         var failed = post("/v3/kv/range", "{" + range + ",\"revision\":\"9000\"}");
         assertEquals(400, failed.statusCode());
     }
@@ -145,7 +137,7 @@ class GatewayTest {
         assertEquals(
                 "{\"code\":3,\"message\":\"unexpected EOF\"}",
                 post("/v3/kv/range", "{").body());
-        var refused = json(post("/v3/kv/range", "{\"key\" 1}")).get("message").getAsString();
+        var refused = json(post("/v3/kv/range", "{\"key\" 1}")).get("message").asText();
         assertTrue(refused.startsWith("proto: syntax error (line 1:"), refused);
         assertFalse(refused.contains("Source"), refused);
     }

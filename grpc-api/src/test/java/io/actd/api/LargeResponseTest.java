@@ -3,7 +3,6 @@ package io.actd.api;
 import static io.actd.api.LiveServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.actd.environment.Memory;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -95,26 +94,16 @@ class LargeResponseTest {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             var text = http.send(request.build(), HttpResponse.BodyHandlers.ofString())
                     .body();
-            var responses = JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("responses");
-            var range = responses
-                    .get(0)
-                    .getAsJsonObject()
-                    .getAsJsonObject("response_txn")
-                    .getAsJsonArray("responses")
-                    .get(0)
-                    .getAsJsonObject()
-                    .getAsJsonObject("response_range");
-            assertEquals("[header, kvs, more, count]", range.keySet().toString());
-            assertEquals(7, range.getAsJsonArray("kvs").size());
-            var deleted = responses
-                    .get(1)
-                    .getAsJsonObject()
-                    .getAsJsonObject("response_delete_range")
-                    .getAsJsonArray("prev_kvs");
+            var responses = Json.parse(text).get("responses");
+            var range =
+                    responses.get(0).get("response_txn").get("responses").get(0).get("response_range");
+            assertEquals("[header, kvs, more, count]", Json.fieldNames(range).toString());
+            assertEquals(7, range.get("kvs").size());
+            var deleted = responses.get(1).get("response_delete_range").get("prev_kvs");
             assertEquals(KEYS, deleted.size());
             assertEquals(
                     Base64.getEncoder().encodeToString(VALUE.toByteArray()),
-                    deleted.get(9).getAsJsonObject().get("value").getAsString());
+                    deleted.get(9).get("value").asText());
         }
     }
 

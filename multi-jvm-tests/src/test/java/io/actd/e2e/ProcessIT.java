@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Futures;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.actd.e2e.client.EtcdClient;
 import io.actd.e2e.server.Command;
 import io.actd.e2e.server.ServerConfig;
@@ -90,7 +90,7 @@ class ProcessIT {
     // spec OP-83
     @Test
     @Tag("soak")
-    void log_isJsonFromTheFirstLineToTheLast() {
+    void log_isJsonFromTheFirstLineToTheLast() throws Exception {
         ServerProcess server = servers.start();
         put(server, "k", "v");
         server.terminate();
@@ -99,11 +99,11 @@ class ProcessIT {
         List<String> lines = server.log().all();
         assertFalse(lines.isEmpty());
         for (String line : lines) {
-            JsonObject fields = JsonParser.parseString(line).getAsJsonObject();
+            JsonNode fields = new ObjectMapper().readTree(line);
             for (String field : List.of("level", "ts", "caller", "msg")) {
                 assertTrue(fields.has(field), () -> field + " is missing in " + line);
             }
-            assertNotEquals("error", fields.get("level").getAsString(), line);
+            assertNotEquals("error", fields.get("level").asText(), line);
         }
     }
 

@@ -1,13 +1,19 @@
 package io.actd.identity;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonParseException;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.actd.environment.Disk;
 import io.actd.environment.Environment;
 import io.actd.raft.MemoryLost;
 import io.actd.state.MemberIds;
 import io.actd.wal.Wal;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,9 +31,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskIdentity(long disk, boolean used, History history) {
     private static final String NAME = "disk.json";
-    private static final Gson GSON = new GsonBuilder().setPrettyPrinting().create();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+    /** The checksum covers the text, so the layout is part of the file format. */
+    private static final DefaultPrettyPrinter LAYOUT = new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withObjectEmptySeparator(""))
+            .withObjectIndenter(new DefaultIndenter("  ", "\n"));
 
     /** The form in the file: ids in hexadecimal, as logs and etcdctl print them. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     private record Stored(
             @Nullable String disk,
             boolean used,
@@ -38,9 +52,17 @@ public record DiskIdentity(long disk, boolean used, History history) {
         /** The checksum of all but itself. */
         Stored checked() {
             var crc = new CRC32();
-            var all = GSON.toJson(new Stored(disk, used, history, sinceMillis, founders, null));
+            var all = new Stored(disk, used, history, sinceMillis, founders, null).toJson();
             crc.update(all.getBytes(StandardCharsets.UTF_8));
             return new Stored(disk, used, history, sinceMillis, founders, Long.toHexString(crc.getValue()));
+        }
+
+        String toJson() {
+            try {
+                return JSON.writer(LAYOUT).writeValueAsString(this);
+            } catch (JsonProcessingException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 
@@ -93,13 +115,13 @@ public record DiskIdentity(long disk, boolean used, History history) {
 
     private static @Nullable DiskIdentity parsed(String text) {
         try {
-            var stored = GSON.fromJson(text, Stored.class);
+            var stored = JSON.readValue(text, Stored.class);
             if (stored == null || !stored.equals(stored.checked())) return null;
             var founders = new TreeMap<Long, Long>();
             if (stored.founders != null) stored.founders.forEach((id, disk) -> founders.put(number(id), number(disk)));
             var history = new History(number(stored.history), stored.sinceMillis, founders);
             return new DiskIdentity(number(stored.disk), stored.used, history);
-        } catch (JsonParseException | NumberFormatException e) {
+        } catch (JsonProcessingException | NumberFormatException e) {
             return null;
         }
     }
@@ -114,7 +136,7 @@ public record DiskIdentity(long disk, boolean used, History history) {
         var stored = new Stored(
                         MemberIds.hex(disk), used, MemberIds.hex(history.id()), history.sinceMillis(), founders, null)
                 .checked();
-        TextFiles.replace(environment, file(walDir), GSON.toJson(stored) + "\n");
+        TextFiles.replace(environment, file(walDir), stored.toJson() + "\n");
         return this;
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.identity;
 
-import com.google.gson.Gson;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.environment.Disk;
 import io.actd.environment.Environment;
 import java.io.IOException;
@@ -47,6 +47,8 @@ public enum Marker {
         }
     }
 
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final String fileName;
 
     Marker(String fileName) {
@@ -63,15 +65,17 @@ public enum Marker {
         if (!disk.exists(file)) return Optional.empty();
         var text = TextFiles.read(disk, file);
         try {
-            return Optional.of(new Gson().fromJson(text, Members.class));
-        } catch (RuntimeException e) { // Gson wraps what the constructor throws in a plain RuntimeException
-            throw new UncheckedIOException(file + " is damaged", new IOException(e));
+            var members = JSON.readValue(text, Members.class);
+            if (members == null) throw new IOException("null instead of an object");
+            return Optional.of(members);
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + " is damaged", e);
         }
     }
 
     /** Atomic and durable. */
     public void write(Environment environment, Path dataDir, Members members) {
-        TextFiles.replace(environment, file(dataDir), new Gson().toJson(members) + "\n");
+        TextFiles.replace(environment, file(dataDir), JSON.valueToTree(members) + "\n");
     }
 
     /** Durable; does nothing if the data directory does not have this marker. */

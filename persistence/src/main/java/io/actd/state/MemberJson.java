@@ -1,19 +1,13 @@
 package io.actd.state;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonWriter;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.actd.protocol.api.DowngradeInfo;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Membership;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Collection;
+import java.math.BigInteger;
 import java.util.List;
 
 /**
@@ -33,171 +27,123 @@ final class MemberJson {
         }
     }
 
-    @FunctionalInterface
-    private interface Body {
-        void write(JsonWriter json) throws IOException;
-    }
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private MemberJson() {}
 
     static byte[] context(Context context) {
-        return object(json -> {
-            members(json, context.member);
-            if (context.promote) json.name("isPromote").value(true);
-            if (context.maxLearners > 0) json.name("maxLearners").value(context.maxLearners);
-            if (context.replaces != 0) id(json, "replaces", context.replaces);
-            if (context.disk != 0) id(json, "disk", context.disk);
-        });
+        var json = toJson(context.member);
+        if (context.promote) json.put("isPromote", true);
+        if (context.maxLearners > 0) json.put("maxLearners", context.maxLearners);
+        if (context.replaces != 0) json.put("replaces", unsigned(context.replaces));
+        if (context.disk != 0) json.put("disk", unsigned(context.disk));
+        return encode(json);
     }
 
     static Context context(byte[] text) {
-        var object = object(text);
-        var maxLearners = object.get("maxLearners");
+        var json = parse(Rows.text(text));
         return new Context(
-                member(object),
-                flag(object, "isPromote"),
-                maxLearners == null ? 0 : maxLearners.getAsInt(),
-                id(object, "replaces"),
-                id(object, "disk"));
+                member(json),
+                json.path("isPromote").asBoolean(),
+                json.path("maxLearners").asInt(),
+                id(json, "replaces"),
+                id(json, "disk"));
     }
 
     static byte[] member(Member member, Seat seat) {
-        return object(json -> {
-            members(json, member);
-            if (seat.disk() != null) id(json, "disk", seat.disk());
-            if (seat.toVote()) json.name("toVote").value(true);
-        });
+        var json = toJson(member);
+        if (seat.disk() != null) json.put("disk", unsigned(seat.disk()));
+        if (seat.toVote()) json.put("toVote", true);
+        return encode(json);
     }
 
     static Seat seat(byte[] text) {
-        var object = object(text);
-        return new Seat(object.has("disk") ? id(object, "disk") : null, flag(object, "toVote"));
+        var json = parse(Rows.text(text));
+        return new Seat(
+                json.has("disk") ? id(json, "disk") : null, json.path("toVote").asBoolean());
     }
 
     static Member member(byte[] text) {
-        return member(object(text));
+        return member(parse(Rows.text(text)));
     }
 
     /** Name and client URLs of the text, nothing else (spec FM-42). */
     static Member attributes(String text) {
-        var object = object(text);
-        return Member.newBuilder()
-                .setName(text(object, "name"))
-                .addAllClientURLs(texts(object, "clientURLs"))
-                .build();
+        return attributes(parse(text)).build();
     }
 
     static byte[] confState(Membership membership) {
-        return object(json -> {
-            ids(json, "voters", membership.voters());
-            ids(json, "learners", membership.learners());
-            json.name("auto_leave").value(false);
-        });
+        var json = JSON.createObjectNode();
+        for (long id : membership.voters()) json.withArrayProperty("voters").add(unsigned(id));
+        for (long id : membership.learners()) json.withArrayProperty("learners").add(unsigned(id));
+        return encode(json.put("auto_leave", false));
     }
 
     static byte[] downgrade(DowngradeInfo downgrade) {
-        return object(json -> json.name("target-version")
-                .value(downgrade.getTargetVersion())
-                .name("enabled")
-                .value(downgrade.getEnabled()));
+        return encode(JSON.createObjectNode()
+                .put("target-version", downgrade.getTargetVersion())
+                .put("enabled", downgrade.getEnabled()));
     }
 
     static DowngradeInfo downgrade(byte[] text) {
-        var object = object(text);
+        var json = parse(Rows.text(text));
         return DowngradeInfo.newBuilder()
-                .setTargetVersion(text(object, "target-version"))
-                .setEnabled(flag(object, "enabled"))
+                .setTargetVersion(json.path("target-version").asText(""))
+                .setEnabled(json.path("enabled").asBoolean())
                 .build();
     }
 
-    private static void id(JsonWriter json, String name, long id) throws IOException {
-        json.name(name).jsonValue(Long.toUnsignedString(id));
+    private static ObjectNode toJson(Member member) {
+        var json = JSON.createObjectNode().put("id", unsigned(member.getID()));
+        if (member.getPeerURLsCount() == 0) json.putNull("peerURLs");
+        for (var url : member.getPeerURLsList())
+            json.withArrayProperty("peerURLs").add(url);
+        if (member.getIsLearner()) json.put("isLearner", true);
+        if (!member.getName().isEmpty()) json.put("name", member.getName());
+        for (var url : member.getClientURLsList())
+            json.withArrayProperty("clientURLs").add(url);
+        return json;
+    }
+
+    private static Member member(JsonNode json) {
+        if (!json.has("id")) throw new IllegalArgumentException("a member without id");
+        return attributes(json)
+                .setID(id(json, "id"))
+                .addAllPeerURLs(strings(json.path("peerURLs")))
+                .setIsLearner(json.path("isLearner").asBoolean())
+                .build();
+    }
+
+    private static Member.Builder attributes(JsonNode json) {
+        return Member.newBuilder()
+                .setName(json.path("name").asText(""))
+                .addAllClientURLs(strings(json.path("clientURLs")));
+    }
+
+    private static BigInteger unsigned(long id) {
+        return new BigInteger(Long.toUnsignedString(id));
     }
 
     /** 0 if there is none. */
-    private static long id(JsonObject object, String name) {
-        var id = object.get(name);
-        return id == null ? 0 : Long.parseUnsignedLong(id.getAsString());
+    private static long id(JsonNode json, String name) {
+        return Long.parseUnsignedLong(json.path(name).asText("0"));
     }
 
-    private static void members(JsonWriter json, Member member) throws IOException {
-        id(json, "id", member.getID());
-        json.name("peerURLs");
-        if (member.getPeerURLsCount() == 0) {
-            json.nullValue();
-        } else {
-            texts(json, member.getPeerURLsList());
+    private static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static byte[] encode(JsonNode json) {
+        return Rows.ascii(json.toString());
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the text is a JSON object. */
+    private static JsonNode parse(String text) {
+        try {
+            if (JSON.readTree(text) instanceof ObjectNode json) return json;
+            throw new IllegalArgumentException("not a JSON object");
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage(), e);
         }
-        if (member.getIsLearner()) json.name("isLearner").value(true);
-        if (!member.getName().isEmpty()) json.name("name").value(member.getName());
-        if (member.getClientURLsCount() > 0) {
-            json.name("clientURLs");
-            texts(json, member.getClientURLsList());
-        }
-    }
-
-    private static Member member(JsonObject object) {
-        var id = object.get("id");
-        if (id == null) throw new JsonParseException("a member without id");
-        return Member.newBuilder()
-                .setID(Long.parseUnsignedLong(id.getAsString()))
-                .addAllPeerURLs(texts(object, "peerURLs"))
-                .setIsLearner(flag(object, "isLearner"))
-                .setName(text(object, "name"))
-                .addAllClientURLs(texts(object, "clientURLs"))
-                .build();
-    }
-
-    private static byte[] object(Body body) {
-        var text = new StringWriter();
-        try (var json = new JsonWriter(text)) {
-            json.setSerializeNulls(true);
-            json.setHtmlSafe(false);
-            json.beginObject();
-            body.write(json);
-            json.endObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return Rows.ascii(text.toString());
-    }
-
-    private static void ids(JsonWriter json, String name, Collection<Long> ids) throws IOException {
-        if (ids.isEmpty()) return;
-        json.name(name).beginArray();
-        for (long id : ids) json.jsonValue(Long.toUnsignedString(id));
-        json.endArray();
-    }
-
-    private static void texts(JsonWriter json, List<String> texts) throws IOException {
-        json.beginArray();
-        for (String text : texts) json.value(text);
-        json.endArray();
-    }
-
-    private static JsonObject object(byte[] text) {
-        return object(Rows.text(text));
-    }
-
-    private static JsonObject object(String text) {
-        return JsonParser.parseString(text).getAsJsonObject();
-    }
-
-    private static String text(JsonObject object, String name) {
-        var element = object.get(name);
-        return element == null || element.isJsonNull() ? "" : element.getAsString();
-    }
-
-    private static boolean flag(JsonObject object, String name) {
-        var element = object.get(name);
-        return element != null && !element.isJsonNull() && element.getAsBoolean();
-    }
-
-    private static List<String> texts(JsonObject object, String name) {
-        var texts = new ArrayList<String>();
-        if (object.get(name) instanceof JsonArray array) {
-            for (JsonElement element : array) texts.add(element.getAsString());
-        }
-        return texts;
     }
 }

@@ -77,6 +77,40 @@ class DiskIdentityTest {
         assertEquals(made, now());
     }
 
+    /** The checksum covers the text, so another layout would make every existing file look damaged. */
+    @Test
+    void existingFiles_matchTheirChecksums() throws IOException {
+        var file = Files.createDirectory(dir.resolve("member")).resolve("disk.json");
+        Files.writeString(file, """
+                {
+                  "disk": "f00000000000000b",
+                  "used": true,
+                  "history": "c",
+                  "sinceMillis": 1234,
+                  "founders": {
+                    "1": "b"
+                  },
+                  "crc32": "9d014df6"
+                }
+                """);
+        assertEquals(
+                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of(1L, 11L))),
+                DiskIdentity.read(environment.disk(), walDir()));
+        Files.writeString(file, """
+                {
+                  "disk": "f00000000000000b",
+                  "used": true,
+                  "history": "c",
+                  "sinceMillis": 1234,
+                  "founders": {},
+                  "crc32": "6b965fe3"
+                }
+                """);
+        assertEquals(
+                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of())),
+                DiskIdentity.read(environment.disk(), walDir()));
+    }
+
     @Test
     void fileCanNotBeRead_soItIsAnotherDisk() throws IOException {
         var first = now();

@@ -1,6 +1,6 @@
 package io.actd.api.recorded;
 
-import com.google.gson.JsonArray;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.actd.api.auth.LoginConfig;
 import io.actd.api.auth.SignedTokens;
 import io.actd.api.auth.Tokens;
@@ -21,10 +21,10 @@ final class Flags {
 
     private final Map<String, String> values = new HashMap<>();
 
-    Flags(JsonArray flags) {
+    Flags(JsonNode flags) {
         var last = "";
         for (var flag : flags) {
-            var text = flag.getAsString();
+            var text = flag.asText();
             if (!text.startsWith("--")) {
                 values.put(last, text);
                 continue;

@@ -4,20 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.actd.api.Json;
 import io.actd.api.LiveServer;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.door.MemberChange;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,13 +30,13 @@ final class HttpPlayer implements AutoCloseable {
     /** How Go's JSON parser begins to complain: any text will do. */
     private static final List<String> PARSER = List.of("proto:", "invalid character", "unexpected EOF");
 
-    private final JsonObject scenario;
+    private final JsonNode scenario;
     private final Path dir = Files.createTempDirectory("recorded");
     private final Words words = new Words();
     private final Map<String, Lines> streams = new HashMap<>();
     private final LiveServer server;
 
-    private HttpPlayer(JsonObject scenario) throws Exception {
+    private HttpPlayer(JsonNode scenario) throws Exception {
         this.scenario = scenario;
         var metrics = new ApiMetrics() {
             @Override
@@ -44,7 +44,7 @@ final class HttpPlayer implements AutoCloseable {
                 return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
             }
         };
-        var flags = new Flags(scenario.getAsJsonArray("flags"));
+        var flags = new Flags(scenario.get("flags"));
         this.server = LiveServer.start(dir, flags.config(), metrics, 2L << 30, api -> api);
         var self = server.member().state().members().all().getFirst();
         words.learn("client_url", self.getClientURLs(0));
@@ -54,7 +54,7 @@ final class HttpPlayer implements AutoCloseable {
                 () -> server.member().state().members().clusterVersion() != null);
     }
 
-    static void play(JsonObject scenario) throws Exception {
+    static void play(JsonNode scenario) throws Exception {
         try (var player = new HttpPlayer(scenario)) {
             player.play();
         }
@@ -62,11 +62,10 @@ final class HttpPlayer implements AutoCloseable {
 
     private void play() throws Exception {
         int number = 0;
-        for (var element : scenario.getAsJsonArray("steps")) {
-            var step = element.getAsJsonObject();
+        for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
             if (step.has("after"))
-                TimeUnit.MILLISECONDS.sleep((long) (step.get("after").getAsDouble() * 1000));
+                TimeUnit.MILLISECONDS.sleep((long) (step.get("after").asDouble() * 1000));
             try {
                 if (step.has("stream")) stream(step);
                 else if (step.has("http")) overHttp2(step);
@@ -89,19 +88,17 @@ final class HttpPlayer implements AutoCloseable {
         }
     }
 
-    private HttpCall call(JsonObject step) throws Exception {
+    private HttpCall call(JsonNode step) throws Exception {
         var headers = new LinkedHashMap<String, String>();
         if (step.has("headers")) {
-            step.getAsJsonObject("headers")
-                    .asMap()
-                    .forEach((name, value) -> headers.put(name, words.fill(value.getAsString())));
+            step.get("headers").forEachEntry((name, value) -> headers.put(name, words.fill(value.asText())));
         }
         var body = words.fill(text(step, "body")).getBytes(StandardCharsets.UTF_8);
         return new HttpCall(
                 new Socket("127.0.0.1", server.port()), text(step, "method"), text(step, "path"), headers, body);
     }
 
-    private void answer(JsonObject step, HttpCall call) throws Exception {
+    private void answer(JsonNode step, HttpCall call) throws Exception {
         try (call) {
             var body = call.body();
             head(step, call.head(), body);
@@ -109,27 +106,27 @@ final class HttpPlayer implements AutoCloseable {
         }
     }
 
-    private void head(JsonObject step, HttpCall.Head head, String body) {
-        if (step.has("status")) assertEquals(step.get("status").getAsInt(), head.status(), body);
+    private void head(JsonNode step, HttpCall.Head head, String body) {
+        if (step.has("status")) assertEquals(step.get("status").asInt(), head.status(), body);
         if (step.has("contentType")) {
             assertEquals(text(step, "contentType"), head.headers().getOrDefault("content-type", ""));
         }
         if (!step.has("answerHeaders")) return;
-        var headers = new JsonObject();
-        head.headers().forEach(headers::addProperty);
+        var headers = JsonNodeFactory.instance.objectNode();
+        head.headers().forEach(headers::put);
         headers.remove("date");
         headers.remove("content-type");
         if (!words.match(step.get("answerHeaders"), headers)) fail("headers " + headers);
     }
 
-    private void overHttp2(JsonObject step) throws Exception {
+    private void overHttp2(JsonNode step) throws Exception {
         var answer = Http2Call.get(server.port(), text(step, "path"));
         assertEquals(text(step, "status"), answer.get(":status"));
         assertEquals(text(step, "contentType"), answer.get("content-type"));
         compare(text(step, "answer"), answer.get(""));
     }
 
-    private void stream(JsonObject step) throws Exception {
+    private void stream(JsonNode step) throws Exception {
         var name = text(step, "stream");
         if (text(step, "method").equals("WEBSOCKET")) {
             var socket = new WebSocketCall(server.port(), text(step, "path"));
@@ -145,53 +142,54 @@ final class HttpPlayer implements AutoCloseable {
                 && text(step, "status").equals("200")) {
             snapshot(stream);
         } else if (step.has("lines")) {
-            for (var line : step.getAsJsonArray("lines")) compare(line.getAsString(), String.valueOf(stream.next()));
+            for (var line : step.get("lines")) compare(line.asText(), String.valueOf(stream.next()));
         }
-        if (step.has("ended")) assertTrue(step.get("ended").getAsBoolean() ? stream.ends() : stream.isQuiet());
+        if (step.has("ended")) assertTrue(step.get("ended").asBoolean() ? stream.ends() : stream.isQuiet());
         if (step.has("close")) streams.remove(name).close();
     }
 
     /** As many lines as the store is long. */
     private static void snapshot(Lines stream) throws Exception {
         for (var line = stream.next(); line != null && !line.isEmpty(); line = stream.next()) {
-            var part = JsonParser.parseString(line).getAsJsonObject().getAsJsonObject("result");
+            var part = Json.parse(line).get("result");
             assertTrue(part.has("blob") && part.has("version"), line);
         }
     }
 
     private void compare(String recorded, String answer) {
         var expected = parsed(recorded);
-        var given = expected.isJsonPrimitive() ? new JsonPrimitive(answer) : parsed(answer);
+        var given = expected.isTextual() ? TextNode.valueOf(answer) : parsed(answer);
         if (!words.match(expected, given)) fail("answered " + answer);
     }
 
     /** Text that is no JSON stands for itself. */
-    private static JsonElement parsed(String text) {
+    private static JsonNode parsed(String text) {
         try {
             return text.startsWith("{") && !text.startsWith("{{")
-                    ? comparable(JsonParser.parseString(text))
-                    : new JsonPrimitive(text);
-        } catch (JsonParseException e) {
-            return new JsonPrimitive(text);
+                    ? comparable(Json.parse(text))
+                    : TextNode.valueOf(text);
+        } catch (UncheckedIOException e) {
+            return TextNode.valueOf(text);
         }
     }
 
-    private static JsonElement comparable(JsonElement element) {
-        if (!(element instanceof JsonObject fields)) return element;
-        if (fields.get("members") instanceof JsonArray members) {
-            var sorted = new ArrayList<>(members.asList());
-            sorted.sort(Comparator.comparing(member -> text(member.getAsJsonObject(), "name")));
-            for (int i = 0; i < sorted.size(); i++) members.set(i, sorted.get(i));
+    private static JsonNode comparable(JsonNode element) {
+        if (!(element instanceof ObjectNode fields)) return element;
+        if (fields.get("members") instanceof ArrayNode members) {
+            var sorted = members.valueStream()
+                    .sorted(Comparator.comparing(member -> text(member, "name")))
+                    .toList();
+            members.removeAll().addAll(sorted);
         }
         if (text(fields, "code").equals("3")) {
             var message = text(fields, "message");
-            if (PARSER.stream().anyMatch(message::startsWith)) fields.addProperty("message", "what the parser says");
+            if (PARSER.stream().anyMatch(message::startsWith)) fields.put("message", "what the parser says");
         }
         return fields;
     }
 
-    private static String text(JsonObject fields, String name) {
-        return fields.has(name) ? fields.get(name).getAsString() : "";
+    private static String text(JsonNode fields, String name) {
+        return fields.path(name).asText();
     }
 
     @Override

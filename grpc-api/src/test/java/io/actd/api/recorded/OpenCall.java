@@ -1,12 +1,12 @@
 package io.actd.api.recorded;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.actd.api.Json;
 import io.actd.api.LiveServer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -26,7 +26,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
 
     private final MethodDescriptor method;
     private final ClientCall<DynamicMessage, DynamicMessage> call;
-    private final LinkedBlockingQueue<JsonElement> answers = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
 
     OpenCall(Channel channel, MethodDescriptor method, Metadata metadata) {
@@ -63,7 +63,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     @Override
     public void onMessage(DynamicMessage message) {
         try {
-            answers.add(JsonParser.parseString(PRINTER.print(message)));
+            answers.add(Json.parse(PRINTER.print(message)));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
@@ -75,8 +75,8 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     }
 
     /** The next answers: so many, or fewer if no more came in time. */
-    JsonArray next(int count) throws InterruptedException {
-        var next = new JsonArray();
+    JsonNode next(int count) throws InterruptedException {
+        var next = JsonNodeFactory.instance.arrayNode();
         while (next.size() < count) {
             var answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (answer == null) break;
@@ -86,8 +86,8 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     }
 
     /** All that are left; to be asked when the call has ended. */
-    JsonArray rest() {
-        var rest = new JsonArray();
+    JsonNode rest() {
+        var rest = JsonNodeFactory.instance.arrayNode();
         for (var answer = answers.poll(); answer != null; answer = answers.poll()) rest.add(answer);
         return rest;
     }
@@ -98,7 +98,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
 
     /** An answer that comes although none should, null if there is none within a moment. */
     @Nullable
-    JsonElement surprise() throws InterruptedException {
+    JsonNode surprise() throws InterruptedException {
         return answers.poll(300, TimeUnit.MILLISECONDS);
     }
 }

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.actd.api.LiveServer;
@@ -43,7 +42,7 @@ final class Player implements AutoCloseable {
                 .forEach(service -> SERVICES.put(service.getFullName(), service));
     }
 
-    private final JsonObject scenario;
+    private final JsonNode scenario;
     private final Flags flags;
     private final Path dir;
     private final Certificates certificates;
@@ -52,9 +51,9 @@ final class Player implements AutoCloseable {
     private final Map<String, OpenCall> open = new HashMap<>();
     private LiveServer server;
 
-    Player(JsonObject scenario) throws Exception {
+    Player(JsonNode scenario) throws Exception {
         this.scenario = scenario;
-        this.flags = new Flags(scenario.getAsJsonArray("flags"));
+        this.flags = new Flags(scenario.get("flags"));
         this.dir = Files.createTempDirectory("recorded");
         this.certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
         this.server = start();
@@ -70,8 +69,7 @@ final class Player implements AutoCloseable {
 
     void play() throws Exception {
         int number = 0;
-        for (var element : scenario.getAsJsonArray("steps")) {
-            var step = element.getAsJsonObject();
+        for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
             if (text(step, "note").startsWith("[Q]")) {
                 // A fault of etcd that is not copied. If it concerns keys, the stores differ from here on.
@@ -83,9 +81,9 @@ final class Player implements AutoCloseable {
             else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).surprise(), where);
             else if (step.has("cancel")) open.remove(text(step, "cancel")).cancel();
             else if (step.has("wait_ms"))
-                TimeUnit.MILLISECONDS.sleep(step.get("wait_ms").getAsLong());
+                TimeUnit.MILLISECONDS.sleep(step.get("wait_ms").asLong());
             else if (step.has("restart")) restart();
-            else if (step.has("sign")) sign(step.getAsJsonObject("sign"));
+            else if (step.has("sign")) sign(step.get("sign"));
             else fail("no such step: " + where);
         }
     }
@@ -96,14 +94,14 @@ final class Player implements AutoCloseable {
     }
 
     /** As another member would. */
-    private void sign(JsonObject token) {
-        var life = Duration.ofSeconds(token.get("seconds").getAsLong());
+    private void sign(JsonNode token) {
+        var life = Duration.ofSeconds(token.get("seconds").asLong());
         var signed = Flags.tokens(text(token, "key"), true, life)
-                .issue(text(token, "username"), token.get("revision").getAsLong());
+                .issue(text(token, "username"), token.get("revision").asLong());
         words.learn(text(token, "word"), signed);
     }
 
-    private OpenCall begin(JsonObject step) throws Exception {
+    private OpenCall begin(JsonNode step) throws Exception {
         var name = text(step, "rpc").split("/", 2);
         MethodDescriptor method = SERVICES.get(name[0]).findMethodByName(name[1]);
         var call = new OpenCall(channel(step), method, metadata(step));
@@ -111,64 +109,60 @@ final class Player implements AutoCloseable {
         return call;
     }
 
-    private Channel channel(JsonObject step) throws Exception {
+    private Channel channel(JsonNode step) throws Exception {
         return flags.has("cert-file") ? certificates.channel(server.port(), text(step, "cert")) : server.channel();
     }
 
-    private void call(String where, JsonObject step) throws Exception {
+    private void call(String where, JsonNode step) throws Exception {
         var call = begin(step);
         call.halfClose();
         ended(where, step, call);
     }
 
-    private void ended(String where, JsonObject step, OpenCall call) throws Exception {
+    private void ended(String where, JsonNode step, OpenCall call) throws Exception {
         var status = call.end();
         var answers = call.rest();
         var said = status.getDescription() == null ? "" : status.getDescription();
         assertEquals(
-                step.get("code").getAsInt() + " " + text(step, "message"),
+                step.get("code").asInt() + " " + text(step, "message"),
                 status.getCode().value() + " " + said,
                 () -> where + "\nanswered " + answers + " because of " + status.getCause());
         compare(where, recorded(step), answers);
         if (text(step, "rpc").endsWith("/Authenticate") && status.isOk()) {
-            var token = answers.get(0).getAsJsonObject().get("token").getAsString();
-            tokens.put(step.getAsJsonObject("request").get("name").getAsString(), token);
+            var token = answers.get(0).get("token").asText();
+            tokens.put(step.get("request").get("name").asText(), token);
         }
     }
 
-    private void expect(String where, JsonObject step) throws Exception {
+    private void expect(String where, JsonNode step) throws Exception {
         var call = open.get(text(step, "expect"));
         if (step.has("code")) ended(where, step, call);
-        else
-            compare(
-                    where,
-                    recorded(step),
-                    call.next(recorded(step).getAsJsonArray().size()));
+        else compare(where, recorded(step), call.next(recorded(step).size()));
     }
 
-    private static JsonElement recorded(JsonObject step) {
+    private static JsonNode recorded(JsonNode step) {
         if (step.has("answers")) return step.get("answers");
-        var one = new JsonArray();
+        var one = JsonNodeFactory.instance.arrayNode();
         if (step.has("answer")) one.add(step.get("answer"));
         return one;
     }
 
-    private void compare(String where, JsonElement recorded, JsonArray answers) {
+    private void compare(String where, JsonNode recorded, JsonNode answers) {
         if (recorded.toString().equals("\"{{any}}\"")) return;
         if (!words.match(recorded, answers)) fail(where + "\nanswered " + answers);
     }
 
-    private String request(JsonObject step) {
+    private String request(JsonNode step) {
         return words.fill(step.get("request").toString());
     }
 
-    private Metadata metadata(JsonObject step) {
+    private Metadata metadata(JsonNode step) {
         var metadata = new Metadata();
         var user = text(step, "as");
         if (step.has("token")) put(metadata, "token", text(step, "token"));
         else if (!user.isEmpty()) put(metadata, "token", tokens.getOrDefault(user, "never logged in"));
         if (step.has("metadata")) {
-            step.getAsJsonObject("metadata").asMap().forEach((name, value) -> put(metadata, name, value.getAsString()));
+            step.get("metadata").forEachEntry((name, value) -> put(metadata, name, value.asText()));
         }
         return metadata;
     }
@@ -177,8 +171,8 @@ final class Player implements AutoCloseable {
         metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), words.fill(value));
     }
 
-    private static String text(JsonObject step, String field) {
-        return step.has(field) ? step.get(field).getAsString() : "";
+    private static String text(JsonNode step, String field) {
+        return step.path(field).asText();
     }
 
     @Override

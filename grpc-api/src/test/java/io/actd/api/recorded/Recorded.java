@@ -1,7 +1,7 @@
 package io.actd.api.recorded;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.actd.api.Json;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -29,15 +29,14 @@ final class Recorded {
     }
 
     /** As above, played in another way. */
-    static Stream<DynamicTest> scenarios(String file, ThrowingConsumer<JsonObject> play) throws Exception {
-        List<JsonObject> all = new ArrayList<>();
+    static Stream<DynamicTest> scenarios(String file, ThrowingConsumer<JsonNode> play) throws Exception {
+        List<JsonNode> all = new ArrayList<>();
         var stream = Objects.requireNonNull(Recorded.class.getResourceAsStream("/recorded/" + file), file);
         try (var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
-            lines.lines().forEach(line -> all.add(JsonParser.parseString(line).getAsJsonObject()));
+            lines.lines().forEach(line -> all.add(Json.parse(line)));
         }
         // The scenarios that wait longest stand near the end, and should begin first.
         return all.reversed().stream()
-                .map(scenario ->
-                        DynamicTest.dynamicTest(scenario.get("name").getAsString(), () -> play.accept(scenario)));
+                .map(scenario -> DynamicTest.dynamicTest(scenario.get("name").asText(), () -> play.accept(scenario)));
     }
 }

@@ -1,9 +1,9 @@
 package io.actd.api.recorded;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.actd.api.Json;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -26,22 +26,22 @@ final class Words {
     }
 
     /** Whether the answer is as recorded; learns new words on the way. */
-    boolean match(JsonElement recorded, JsonElement answer) {
-        if (recorded instanceof JsonPrimitive text && text.isString()) {
-            var word = WORD.matcher(text.getAsString());
+    boolean match(JsonNode recorded, JsonNode answer) {
+        if (recorded.isTextual()) {
+            var word = WORD.matcher(recorded.asText());
             if (word.matches()) return match(word.group(1), answer);
         }
-        if (recorded instanceof JsonObject fields && answer instanceof JsonObject given) {
-            for (var name : given.keySet()) {
+        if (recorded instanceof ObjectNode fields && answer instanceof ObjectNode given) {
+            for (var name : Json.fieldNames(given)) {
                 if (!fields.has(name)) return false;
             }
-            for (var name : fields.keySet()) {
+            for (var name : Json.fieldNames(fields)) {
                 boolean any = fields.get(name).toString().equals("\"{{any}}\"");
                 if (!any && (!given.has(name) || !match(fields.get(name), given.get(name)))) return false;
             }
             return true;
         }
-        if (recorded instanceof JsonArray items && answer instanceof JsonArray given) {
+        if (recorded instanceof ArrayNode items && answer instanceof ArrayNode given) {
             if (items.size() != given.size()) return false;
             for (int i = 0; i < items.size(); i++) {
                 if (!match(items.get(i), given.get(i))) return false;
@@ -51,9 +51,9 @@ final class Words {
         return recorded.equals(answer);
     }
 
-    private boolean match(String word, JsonElement answer) {
-        if (!answer.isJsonPrimitive()) return word.equals("any");
-        var value = answer.getAsString();
+    private boolean match(String word, JsonNode answer) {
+        if (answer.isContainerNode() || answer.isNull()) return word.equals("any");
+        var value = answer.asText();
         return switch (word) {
             case "any", "any_string" -> true;
             case "any_number" -> value.matches("-?\\d+(\\.\\d+)?");

@@ -1,8 +1,9 @@
 package io.actd.node.log;
 
 import ch.qos.logback.classic.Level;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Settings;
 import java.util.List;
@@ -73,19 +74,25 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
         return Optional.of(rotation(settings.text("log-rotation-config-json")));
     }
 
-    /** Reads a JSON object with maxsize (MB), maxage (days), maxbackups, localtime and compress. */
+    /** {@code maxsize} is in MB, {@code maxage} in days. */
+    private record RotationJson(long maxsize, long maxage, int maxbackups, boolean localtime, boolean compress) {}
+
+    /** Reads a JSON object with the fields of {@link RotationJson}, and ignores others. */
     static Rotation rotation(String text) throws ConfigException {
+        var mapper = new ObjectMapper()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         try {
-            var json = JsonParser.parseString(text).getAsJsonObject();
-            var size = json.has("maxsize") ? json.get("maxsize").getAsLong() : 0;
+            var json = mapper.readValue(text, RotationJson.class);
+            if (json == null) throw new ConfigException("log rotation config json: not an object");
             return new Rotation(
-                    size == 0 ? DEFAULT_MEGABYTES : size,
-                    json.has("maxage") ? json.get("maxage").getAsLong() : 0,
-                    json.has("maxbackups") ? json.get("maxbackups").getAsInt() : 0,
-                    json.has("localtime") && json.get("localtime").getAsBoolean(),
-                    json.has("compress") && json.get("compress").getAsBoolean());
-        } catch (JsonParseException | IllegalStateException | NumberFormatException e) {
-            throw new ConfigException("log rotation config json: " + e.getMessage());
+                    json.maxsize == 0 ? DEFAULT_MEGABYTES : json.maxsize,
+                    json.maxage,
+                    json.maxbackups,
+                    json.localtime,
+                    json.compress);
+        } catch (JsonProcessingException e) {
+            throw new ConfigException("log rotation config json: " + e.getOriginalMessage());
         }
     }
 }

@@ -2,9 +2,11 @@ package io.actd.node.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonParser;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.node.flag.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,10 +73,20 @@ class LogLineTest {
                 .addMarker(Levels.FATAL)
                 .setCause(new IllegalStateException("bad"))
                 .log("m");
-        var line = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
-        assertEquals("fatal", line.get("level").getAsString());
-        assertEquals("bad", line.get("error").getAsString());
-        assertTrue(line.get("stacktrace").getAsString().contains("LogLineTest"));
+        var line = new ObjectMapper().readTree(file.toFile());
+        assertEquals("fatal", line.get("level").asText());
+        assertEquals("bad", line.get("error").asText());
+        assertTrue(line.get("stacktrace").asText().contains("LogLineTest"));
+    }
+
+    @Test
+    void rotationConfig_hasDefaults_andRejectsWrongTypes() throws Exception {
+        assertEquals(
+                new LogSettings.Rotation(100, 0, 3, false, true),
+                LogSettings.rotation("{\"maxbackups\": 3, \"compress\": true, \"filename\": \"x\"}"));
+        for (var bad : List.of("", "null", "[]", "{", "{} {}", "{\"maxsize\": \"large\"}")) {
+            assertThrows(ConfigException.class, () -> LogSettings.rotation(bad), bad);
+        }
     }
 
     @Test // OP-84
