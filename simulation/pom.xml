@@ -11,6 +11,7 @@
     <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
   </dependencies>
   <build>

@@ -3,27 +3,50 @@ package io.actd.e2e.differential;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** A long comparison from the command line: {@code --ops 1000000 --seed 7 [--steps-per-seed 5000]}. */
-public final class DifferentialRun {
+/** A long comparison from the command line. */
+@Command(
+        name = "multi-jvm-tests/differential",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {"Sends the same random requests to actd and etcd, and compares the responses."})
+public final class DifferentialRun implements Callable<Integer> {
+    @Option(names = "--ops", paramLabel = "N", description = "steps in all (default: ${DEFAULT-VALUE})")
+    private long left = 100_000;
+
+    @Option(names = "--seed", paramLabel = "S", description = "the first seed (default: ${DEFAULT-VALUE})")
+    private long seed = 1;
+
+    @Option(
+            names = "--steps-per-seed",
+            paramLabel = "N",
+            description = "steps on each pair of new servers (default: ${DEFAULT-VALUE})")
+    private int perSeed = 5_000;
+
     private DifferentialRun() {}
 
     /** Runs one seed after another until all steps are done. Exits with 1 at the first difference. */
     public static void main(String[] args) {
-        long left = option(args, "--ops", 100_000);
-        long seed = option(args, "--seed", 1);
-        int perSeed = (int) option(args, "--steps-per-seed", 5_000);
+        System.exit(new CommandLine(new DifferentialRun()).execute(args));
+    }
+
+    @Override
+    public Integer call() {
         while (left > 0) {
             Differential.Result result = freshServers(seed, (int) Math.min(left, perSeed));
             System.out.println("seed " + seed + ": " + result.steps() + " steps");
             if (result.difference().isPresent()) {
                 System.out.println(result.difference().get());
-                System.exit(1);
+                return 1;
             }
             left -= perSeed;
             seed++;
         }
-        System.exit(0);
+        return 0;
     }
 
     /** Runs one seed on two new servers. */
@@ -45,14 +68,5 @@ public final class DifferentialRun {
         return server.isAlive()
                 ? ""
                 : "  " + name + " has ended:\n" + server.log().tail(40);
-    }
-
-    private static long option(String[] args, String name, long otherwise) {
-        for (int i = 0; i + 1 < args.length; i++) {
-            if (args[i].equals(name)) {
-                return Long.parseLong(args[i + 1]);
-            }
-        }
-        return otherwise;
     }
 }

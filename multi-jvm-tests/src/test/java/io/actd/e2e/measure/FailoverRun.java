@@ -7,13 +7,23 @@ import io.actd.e2e.score.Counts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * Kills the leader of a cluster of three again and again, then moves leadership; prints how long writes were interrupted.
- *
- * <p>{@code multi-jvm-tests/failover --kills 100 --transfers 100 [flags of the members]}
  */
-public final class FailoverRun {
+@Command(
+        name = "multi-jvm-tests/failover",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how long writes are interrupted when the leader is killed, and when leadership is transferred.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class FailoverRun implements Runnable {
     private static final Duration KILL_PERIOD = Duration.ofMillis(10);
     private static final Duration TRANSFER_PERIOD = Duration.ofMillis(3);
     private static final Duration AFTER_TRANSFER = Duration.ofMillis(500);
@@ -26,21 +36,37 @@ public final class FailoverRun {
     private static final double LONGEST_TRANSFER_MILLIS = 150;
     private static final int LAST_LINES = 20;
 
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            description = "times that the leader is killed (default: ${DEFAULT-VALUE})")
+    private int kills = 20;
+
+    @Option(
+            names = "--transfers",
+            paramLabel = "N",
+            description = "transfers of leadership (default: ${DEFAULT-VALUE})")
+    private int transfers = 20;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
     private FailoverRun() {}
 
-    /** Runs with the arguments described above. All others are flags for the members. */
+    /** See {@code --help}. */
     public static void main(String[] args) {
-        Arguments arguments = new Arguments(args);
-        int kills = (int) arguments.number("--kills", 20);
-        int transfers = (int) arguments.number("--transfers", 20);
-        try (Cluster cluster = new Cluster().direct().start(3, arguments.rest())) {
+        System.exit(new CommandLine(new FailoverRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
             Figures pauses = kill(cluster, kills);
             System.out.println("SIGKILL of the leader to the first acknowledged put: " + pauses);
             Counts.add("killed", kills);
             System.out.println(
                     "longest time without an acknowledgement in a transfer: " + transfer(cluster, transfers));
         }
-        System.exit(0);
     }
 
     private static Figures kill(Cluster cluster, int kills) {

@@ -10,16 +10,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * Measures how long a member needs to catch up: a follower that was down during many writes, and a new learner without data.
  * Also prints the latencies of puts at the leader before and during that time.
- *
- * <p>{@code multi-jvm-tests/rejoin --entries 100000 --mebibytes 1024 --nice 0 [flags of the members]}; 0 entries or mebibytes
- * leave out that part. With {@code --nice 19} the start of the new member takes little processor time from the others, so the
- * latencies show the cost of sending the data.
  */
-public final class RejoinRun {
+@Command(
+        name = "multi-jvm-tests/rejoin",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how long a follower that missed entries, and a new member, need to catch up.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class RejoinRun implements Runnable {
     private static final Duration PERIOD = Duration.ofMillis(5);
     private static final Duration BEFORE = Duration.ofSeconds(45); // the transfer of 1 GiB takes about as long
     private static final int SETTLED = 6_000;
@@ -31,17 +39,40 @@ public final class RejoinRun {
     private static final int VALUE_BYTES = 16 << 10;
     private static final String QUOTA = "--quota-backend-bytes=8000000000";
 
+    @Option(
+            names = "--entries",
+            paramLabel = "N",
+            description = "entries that the follower misses; 0 skips this part (default: ${DEFAULT-VALUE})")
+    private int entries = 100_000;
+
+    @Option(
+            names = "--mebibytes",
+            paramLabel = "N",
+            description =
+                    "size of the store that the new member receives; 0 skips this part (default: ${DEFAULT-VALUE})")
+    private int mebibytes = 1024;
+
+    @Option(
+            names = "--nice",
+            paramLabel = "N",
+            description =
+                    "niceness of the new member; with 19 the latencies show the cost of the transfer alone (default: ${DEFAULT-VALUE})")
+    private int niceness;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
     private RejoinRun() {}
 
-    /** Runs with the arguments described above. All others are flags for the members. */
+    /** See {@code --help}. */
     public static void main(String[] args) {
-        Arguments arguments = new Arguments(args);
-        int entries = (int) arguments.number("--entries", 100_000);
-        int mebibytes = (int) arguments.number("--mebibytes", 1024);
-        String niceness = Long.toString(arguments.number("--nice", 0));
-        List<String> flags = new ArrayList<>(List.of(arguments.rest()));
-        flags.add(QUOTA);
-        try (Cluster cluster = new Cluster().direct().start(3, flags.toArray(String[]::new))) {
+        System.exit(new CommandLine(new RejoinRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        memberFlags.add(QUOTA);
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
             if (entries > 0) {
                 Member follower = cluster.followers().get(0);
                 follower.kill();
@@ -57,10 +88,9 @@ public final class RejoinRun {
                         "new member of a store of " + mebibytes + " MiB",
                         Duration.ofSeconds(60),
                         cluster,
-                        () -> cluster.addLearner("nice", "-n", niceness));
+                        () -> cluster.addLearner("nice", "-n", Integer.toString(niceness)));
             }
         }
-        System.exit(0);
     }
 
     private static void measure(String what, Duration limit, Cluster cluster, Supplier<Member> begin) {

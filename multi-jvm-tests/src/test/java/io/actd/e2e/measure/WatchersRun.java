@@ -4,15 +4,27 @@ import io.actd.e2e.cluster.Cluster;
 import io.actd.e2e.load.Flood;
 import io.actd.e2e.load.WatcherCrowd;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
 
 /**
  * Measures how many watchers that stop reading slow down puts and the other watchers of a cluster of three.
- *
- * <p>{@code multi-jvm-tests/watchers --watchers 10000 --stopping 1000 --seconds 120 [flags of the members]}
  */
-public final class WatchersRun {
+@Command(
+        name = "multi-jvm-tests/watchers",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how watchers that stop reading slow down puts and the other watchers.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class WatchersRun implements Runnable {
     private static final Duration USUAL = Duration.ofSeconds(30);
     private static final int FLOODS = 5;
     private static final int PUTS = 10_000;
@@ -20,15 +32,34 @@ public final class WatchersRun {
     private static final double LONGEST_LAG_MILLIS = 100;
     private static final double LEAST_PACE = 0.9;
 
+    @Option(names = "--watchers", paramLabel = "N", description = "all watchers (default: ${DEFAULT-VALUE})")
+    private int watchers = 10_000;
+
+    @Option(
+            names = "--stopping",
+            paramLabel = "N",
+            description = "watchers that stop reading (default: ${DEFAULT-VALUE})")
+    private int stopping = 1_000;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "how long they do not read (default: ${DEFAULT-VALUE})")
+    private int seconds = 120;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
     private WatchersRun() {}
 
-    /** Runs with the arguments described above. All others are flags for the members. */
+    /** See {@code --help}. */
     public static void main(String[] args) {
-        Arguments arguments = new Arguments(args);
-        int watchers = (int) arguments.number("--watchers", 10_000);
-        int stopping = (int) arguments.number("--stopping", 1_000);
-        Duration time = Duration.ofSeconds(arguments.number("--seconds", 120));
-        try (Cluster cluster = new Cluster().direct().start(3, arguments.rest());
+        System.exit(new CommandLine(new WatchersRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new));
                 WatcherCrowd crowd = new WatcherCrowd(cluster.members(), watchers, stopping)) {
             flood(cluster); // warms up the JVMs
             flood(cluster);
@@ -36,7 +67,7 @@ public final class WatchersRun {
             System.out.println("everybody reads: " + Figures.ofNanos(crowd.takeLags()));
             double usual = flood(cluster);
             crowd.stopReading();
-            crowd.putFor(time);
+            crowd.putFor(Duration.ofSeconds(seconds));
             Figures lags = Figures.ofNanos(crowd.takeLags());
             System.out.println(stopping + " do not: " + lags);
             double meanwhile = flood(cluster);
@@ -55,7 +86,6 @@ public final class WatchersRun {
                     && meanwhile / usual >= LEAST_PACE;
             System.out.println(asWanted ? "as wanted" : "not as wanted");
         }
-        System.exit(0);
     }
 
     /** Puts keys without watchers in several series; returns the median of the puts a second. */

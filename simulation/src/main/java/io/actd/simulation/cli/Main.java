@@ -13,120 +13,122 @@ import io.actd.simulation.scenario.Performance;
 import io.actd.simulation.scenario.Scenario;
 import io.actd.simulation.scenario.Scenarios;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Runs simulations by seed; see {@code ./simulate --help}. */
-public final class Main {
+@Command(
+        name = "./simulate",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {"Runs a cluster under clients and faults by seed, and checks all that was seen."})
+public final class Main implements Callable<Integer> {
     private static final int DRAWS = 4;
     private static final long SAY_AGAIN_NANOS = 10_000_000_000L;
     private static final int SEEDS_OF_A_SCENARIO = 10;
-    private static final String HELP = """
-            usage: ./simulate --seed N [--members M] [--trace] [--twice] [--shrink]
-               or: ./simulate --seeds COUNT [--seed FIRST] [--members M] [--twice] [--threads T]
-                                          [--no-shrink]
-               or: ./simulate --scenario NAME [--seed N | --seeds COUNT] [...]
-               or: ./simulate --scenarios
 
-            Runs a cluster of M members under clients and faults by seed, and checks all that was seen. Without
-            --members the seed says how many: 1, 3 or 5.
-
-              --scenario      plays one story of docs/track-record.md (D1, R1, W1...) instead of a mix of everything
-              --scenarios     plays all of them with a few seeds, and prints what came about
-              --trace         prints what happens
-              --twice         runs each seed twice and compares the traces
-              --shrink        of a failing seed: leaves out faults, clients and time as long as it still fails
-              --no-shrink     of many: do not shrink the first that fails, which takes up to 200 runs
-              --lying-disks   with disks that do not sync: most seeds must fail
-              --no-identities with members that go on with an empty disk, as in etcd: some seeds must fail
-
-            What --shrink prints: --faults 3,7 (their numbers in the plan; or none), --clients C, --load-millis L,
-            --draw R (another seed for what is drawn on the way).
-            """;
-
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "the seed, or the first of many (default: ${DEFAULT-VALUE})")
     private long seed = 1;
+
+    @Option(names = "--seeds", paramLabel = "COUNT", description = "runs so many seeds")
     private int seeds;
+
+    @Option(
+            names = "--members",
+            paramLabel = "M",
+            description = "size of the cluster; by default the seed chooses 1, 3 or 5")
     private int members;
+
+    @Option(names = "--threads", paramLabel = "T", description = "seeds that run at a time (default: ${DEFAULT-VALUE})")
     private int threads = 1;
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            description = "runs one scenario of docs/track-record.md (D1, R1, W1...) instead of a mix of all faults")
     private @Nullable Scenario scenario;
+
+    @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints what occurred")
     private boolean scenarios;
+
+    @Option(names = "--trace", description = "prints what happens")
     private boolean trace;
+
+    @Option(names = "--twice", description = "runs each seed twice and compares the traces")
     private boolean twice;
+
+    @Option(
+            names = "--shrink",
+            description = "of a failing seed: leaves out faults, clients and time as long as it still fails")
     private boolean shrink;
-    private boolean shrinkFirst = true;
-    private Flaw flaw = Flaw.NONE;
+
+    @Option(
+            names = "--no-shrink",
+            description = "of many seeds: does not shrink the first that fails, which takes up to 200 runs")
+    private boolean noShrink;
+
+    @Option(names = "--lying-disks", description = "with disks that do not sync: most seeds must fail")
+    private boolean lyingDisks;
+
+    @Option(
+            names = "--no-identities",
+            description = "with members that go on with an empty disk, as in etcd: some seeds must fail")
+    private boolean noIdentities;
+
     private @Nullable List<Integer> faults;
+
+    @Option(
+            names = "--faults",
+            paramLabel = "3,7|none",
+            description = "printed by --shrink: the faults of the plan that stay")
+    void faults(String numbers) {
+        faults = numbers.equals("none")
+                ? List.of()
+                : Stream.of(numbers.split(",", -1)).map(Integer::valueOf).toList();
+    }
+
+    @Option(names = "--clients", paramLabel = "C", description = "printed by --shrink: the number of clients")
     private int clients = -1;
+
+    @Option(names = "--load-millis", paramLabel = "L", description = "printed by --shrink: the duration of the load")
     private long loadMillis;
+
+    @Option(
+            names = "--draw",
+            paramLabel = "R",
+            description = "printed by --shrink: another seed for the random choices during the run")
     private @Nullable Long draw;
+
     private long saidNanos = System.nanoTime();
 
     private Main() {}
 
     /** Exits with 1 if a promise was broken. */
     public static void main(String[] args) {
-        var main = new Main();
-        main.parse(args);
-        boolean ok = main.scenarios
-                ? runScenarios()
-                : main.seeds > 0 ? main.runMany() : main.shrink ? main.shrink() : main.runOne();
-        System.exit(ok ? 0 : 1);
+        System.exit(new CommandLine(new Main())
+                .registerConverter(Scenario.class, Scenarios::named)
+                .execute(args));
     }
 
-    private void parse(String[] args) {
-        for (int i = 0; i < args.length; i++) {
-            switch (args[i]) {
-                case "--seed" -> seed = Long.parseLong(args[++i]);
-                case "--seeds" -> seeds = Integer.parseInt(args[++i]);
-                case "--members" -> members = Integer.parseInt(args[++i]);
-                case "--threads" -> threads = Integer.parseInt(args[++i]);
-                case "--scenario" -> scenario = scenario(args[++i]);
-                case "--scenarios" -> scenarios = true;
-                case "--trace" -> trace = true;
-                case "--twice" -> twice = true;
-                case "--shrink" -> shrink = true;
-                case "--no-shrink" -> shrinkFirst = false;
-                case "--lying-disks" -> flaw = Flaw.LYING_DISKS;
-                case "--no-identities" -> flaw = Flaw.NO_IDENTITIES;
-                case "--faults" -> faults = numbers(args[++i]);
-                case "--clients" -> clients = Integer.parseInt(args[++i]);
-                case "--load-millis" -> loadMillis = Long.parseLong(args[++i]);
-                case "--draw" -> draw = Long.parseLong(args[++i]);
-                case "--help", "-h" -> {
-                    System.out.print(HELP);
-                    System.exit(0);
-                }
-                default -> {
-                    System.err.println("simulate: unknown argument " + args[i]);
-                    System.exit(2);
-                }
-            }
-        }
-    }
-
-    private static Scenario scenario(String name) {
-        try {
-            return Scenarios.named(name);
-        } catch (NoSuchElementException e) {
-            System.err.println("simulate: " + e.getMessage());
-            System.exit(2);
-            throw e;
-        }
-    }
-
-    private static List<Integer> numbers(String text) {
-        var numbers = new ArrayList<Integer>();
-        if (!text.equals("none")) for (var number : text.split(",", -1)) numbers.add(Integer.parseInt(number));
-        return numbers;
+    @Override
+    public Integer call() {
+        boolean ok = scenarios ? runScenarios() : seeds > 0 ? runMany() : shrink ? shrink() : runOne();
+        return ok ? 0 : 1;
     }
 
     private Plan plan(long s) {
         var plan = scenario != null ? scenario.plan(s) : Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
-        return plan.with(flaw);
+        return plan.with(lyingDisks ? Flaw.LYING_DISKS : noIdentities ? Flaw.NO_IDENTITIES : Flaw.NONE);
     }
 
     private void progress(long next) {
@@ -141,7 +143,7 @@ public final class Main {
                 .peek(this::progress)
                 .mapToObj(this::plan)
                 .iterator();
-        Consumer<Failure> printer = shrinkFirst ? new FailurePrinter(System.out::println) : System.out::println;
+        Consumer<Failure> printer = noShrink ? System.out::println : new FailurePrinter(System.out::println);
         var tally = Campaign.run(plans, threads, twice, printer);
         System.out.println(tally.summary((System.nanoTime() - begun) / 1e9));
         System.out.println(tally.settling());

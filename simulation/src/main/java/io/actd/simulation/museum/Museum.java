@@ -10,8 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Runs simulations with each mutant, and prints the broken promise and the number of seeds until it was found. */
 final class Museum {
@@ -39,13 +44,6 @@ final class Museum {
 
     static final Path MUTANTS = Path.of("simulation", "mutants");
 
-    private static final String HELP = """
-            usage: ./museum [--seeds N] [--patience SECONDS] [NAME...]
-
-            Puts each bug of simulation/mutants (or those whose name begins with NAME) into a copy of the product and
-            simulates until a promise is seen broken: at most N seeds (100000) and so many seconds (240). Prints a table;
-            fails if a bug is not found.
-            """;
     private static final String HEAD = """
             | bug | source | what goes wrong | caught by | seeds needed |
             |---|---|---|---|--:|""";
@@ -66,31 +64,46 @@ final class Museum {
     }
 
     public static void main(String[] args) {
-        long seeds = 100_000;
-        var patience = Duration.ofMinutes(4);
-        List<String> names = new ArrayList<>();
-        for (int i = 0; i < args.length; i++) {
-            switch (args[i]) {
-                case "--seeds" -> seeds = Long.parseLong(args[++i]);
-                case "--patience" -> patience = Duration.ofSeconds(Long.parseLong(args[++i]));
-                case "--help", "-h" -> {
-                    System.out.print(HELP);
-                    return;
-                }
-                default -> names.add(args[i]);
+        System.exit(new CommandLine(new Run()).execute(args));
+    }
+
+    @Command(
+            name = "./museum",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Puts each bug of simulation/mutants into a copy of the product, and simulates until a check fails. Prints a table; fails if a bug is not found."
+            })
+    private static final class Run implements Callable<Integer> {
+        @Option(
+                names = "--seeds",
+                paramLabel = "N",
+                description = "the most seeds for each bug (default: ${DEFAULT-VALUE})")
+        private long seeds = 100_000;
+
+        @Option(
+                names = "--patience",
+                paramLabel = "SECONDS",
+                description = "the timeout for each bug (default: ${DEFAULT-VALUE})")
+        private long timeoutSeconds = 240;
+
+        @Parameters(paramLabel = "NAME", description = "only the bugs whose names begin so")
+        private List<String> names = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            var root = Path.of("").toAbsolutePath();
+            var museum = new Museum(root, root.resolve("simulation/target/museum"), Duration.ofSeconds(timeoutSeconds));
+            System.out.println(HEAD);
+            boolean allCaught = true;
+            for (var mutant : Mutant.all(root.resolve(MUTANTS))) {
+                if (!names.isEmpty() && names.stream().noneMatch(mutant.name()::startsWith)) continue;
+                var finding = museum.show(mutant, seeds);
+                System.out.println(finding.row());
+                allCaught &= finding.caught();
             }
+            return allCaught ? 0 : 1;
         }
-        var root = Path.of("").toAbsolutePath();
-        var museum = new Museum(root, root.resolve("simulation/target/museum"), patience);
-        System.out.println(HEAD);
-        boolean allCaught = true;
-        for (var mutant : Mutant.all(root.resolve(MUTANTS))) {
-            if (!names.isEmpty() && names.stream().noneMatch(mutant.name()::startsWith)) continue;
-            var finding = museum.show(mutant, seeds);
-            System.out.println(finding.row());
-            allCaught &= finding.caught();
-        }
-        System.exit(allCaught ? 0 : 1);
     }
 
     /** Compiles the mutant, and simulates up to {@code seeds} seeds. */

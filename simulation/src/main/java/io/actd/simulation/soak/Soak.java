@@ -15,29 +15,30 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Runs new seeds for a given time, and adds the counts to {@code docs/proof.md}; see {@code ./soak --help}. */
-public final class Soak {
-    private static final String HELP = """
-            usage: ./soak MINUTES [--simulation | --real-processes] [--seed FIRST] [--members M] [--threads T]
+@Command(name = "./soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
+        The first half of the time it runs simulations of new seeds on T threads (all cores) and checks all that was \
+        seen; every ten minutes and at the end it adds what was counted to docs/proof.md. The other half it plays the \
+        stories of real processes, a round of at most ten minutes after another, each with a seed of its own and its \
+        stories once, twice or three times as long as in ./check, and adds what each round counted. A round that would \
+        not be over in time is not begun. --simulation and --real-processes spend all the time on one of the two.
 
-            The first half of the time it runs simulations of new seeds on T threads (all cores) and checks all that was
-            seen; every ten minutes and at the end it adds what was counted to docs/proof.md. The other half it
-            plays the stories of real processes, a round of at most ten minutes after another, each with a seed of its own
-            and its stories once, twice or three times as long as in ./check, and adds what each round counted. A round
-            that would not be over in time is not begun. --simulation and --real-processes spend all the time on one of
-            the two.
+        FIRST is taken from the clock if not given. A failure prints its command, the first of a simulation a smaller \
+        one, too; that of a round leaves its logs in multi-jvm-tests/target/soak/SEED. Afterwards the status is 1.
 
-            FIRST is taken from the clock if not given. A failure prints its command, the first of a simulation a
-            smaller one, too; that of a round leaves its logs in multi-jvm-tests/target/soak/SEED. Afterwards the status
-            is 1.
-
-            Simulations begin with clusters on disks that lie, and with members that go on with an empty disk. All stops if
-            that goes unnoticed. Then a log of
-            64 KiB is cut at every byte, and each bit of it flipped. Then all tests of all modules run in full, also those that ./check
-            leaves out. That takes an hour or more on two cores, in addition to MINUTES.
-            """;
+        Simulations begin with clusters on disks that lie, and with members that go on with an empty disk. All stops \
+        if that goes unnoticed. Then a log of 64 KiB is cut at every byte, and each bit of it flipped. Then all tests \
+        of all modules run in full, also those that ./check leaves out. That takes an hour or more on two cores, in \
+        addition to MINUTES.
+        """)
+public final class Soak implements Callable<Integer> {
     private static final int CONTROL_SEEDS = 40;
     private static final int IDENTITY_SEEDS = 300;
 
@@ -53,48 +54,48 @@ public final class Soak {
     private final Proof proof = new Proof(Path.of(""));
     private final Clock clock = Clock.systemUTC();
     private final FailurePrinter failures = new FailurePrinter(System.out::println);
+
+    @Parameters(paramLabel = "MINUTES", description = "the duration")
     private double minutes;
-    private boolean simulation = true;
-    private boolean realProcesses = true;
-    private long seed;
+
+    @Option(names = "--simulation", description = "runs only simulations")
+    private boolean onlySimulation;
+
+    @Option(names = "--real-processes", description = "runs only real processes")
+    private boolean onlyRealProcesses;
+
+    @Option(names = "--seed", paramLabel = "FIRST", description = "the first seed")
+    private long seed = Instant.now(clock).getEpochSecond() * 1000;
+
+    @Option(
+            names = "--members",
+            paramLabel = "M",
+            description = "size of the simulated clusters; by default the seed chooses it")
     private int members;
+
+    @Option(names = "--threads", paramLabel = "T", description = "simulations that run at a time")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    private Soak() {
-        seed = Instant.now(clock).getEpochSecond() * 1000;
-    }
+    private Soak() {}
 
     /** Exits with 1 if a promise was broken, with 3 if the control run found nothing. */
-    public static void main(String[] args) throws IOException {
-        var soak = new Soak();
-        soak.parse(args);
-        boolean ok = !soak.simulation || soak.simulate();
-        if (soak.realProcesses) ok &= new RealProcesses(Path.of("")).play(soak.secondsEach(), soak.seed);
-        System.exit(ok ? 0 : 1);
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new Soak()).execute(args));
     }
 
-    private void parse(String[] args) {
-        for (int i = 0; i < args.length; i++) {
-            switch (args[i]) {
-                case "--simulation" -> realProcesses = false;
-                case "--real-processes" -> simulation = false;
-                case "--seed" -> seed = Long.parseLong(args[++i]);
-                case "--members" -> members = Integer.parseInt(args[++i]);
-                case "--threads" -> threads = Integer.parseInt(args[++i]);
-                case "--help", "-h" -> {
-                    System.out.print(HELP);
-                    System.exit(0);
-                }
-                default -> minutes = Double.parseDouble(args[i]);
-            }
+    @Override
+    public Integer call() throws IOException {
+        if (minutes <= 0 || (onlySimulation && onlyRealProcesses)) {
+            CommandLine.usage(this, System.err);
+            return CommandLine.ExitCode.USAGE;
         }
-        if (minutes > 0 && (simulation || realProcesses)) return;
-        System.err.print(HELP);
-        System.exit(2);
+        boolean ok = onlyRealProcesses || simulate();
+        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).play(secondsEach(), seed);
+        return ok ? 0 : 1;
     }
 
     private double secondsEach() {
-        return minutes * 60 / (simulation && realProcesses ? 2 : 1);
+        return minutes * 60 / (onlySimulation || onlyRealProcesses ? 1 : 2);
     }
 
     private boolean simulate() throws IOException {
