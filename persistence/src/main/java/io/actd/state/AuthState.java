@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.math.Ordering$;
+import scala.math.Ordering;
 
 /** Users, their roles and the rights of these roles, at one moment (spec auth.md). Immutable; a change makes a new one. */
 public final class AuthState {
@@ -75,7 +75,7 @@ public final class AuthState {
     }
 
     private static <V> TreeMap<String, V> emptyMap() {
-        return new TreeMap<>(Ordering$.MODULE$.comparatorToOrdering(Comparator.<String>naturalOrder()));
+        return new TreeMap<>(Ordering.comparatorToOrdering(Comparator.<String>naturalOrder()));
     }
 
     private static <V> @Nullable V find(TreeMap<String, V> map, String name) {
