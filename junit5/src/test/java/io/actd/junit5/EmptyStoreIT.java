@@ -13,6 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -23,16 +29,23 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Starts whole test runs, as a build tool does. */
 class EmptyStoreIT {
+    private static final List<Path> usedClusters = new ArrayList<>();
+    private static Set<Path> otherRuns = Set.of();
+    private static Path earlyCluster;
+
     @ActdTest
+    @Order(2)
     static class First {
         @Test
-        void writes(Store store) {
+        void writes(Store store, ActdCluster cluster) {
+            usedClusters.add(cluster.dir());
             assertTrue(store.get(Op.get(Keys.all())).items().isEmpty());
             assertEquals(2, store.put("a", "1"), "the revision of the first write");
         }
     }
 
     @ActdTest
+    @Order(3)
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     static class Second extends First {
         Second(ActdCluster cluster) {
@@ -40,20 +53,34 @@ class EmptyStoreIT {
         }
     }
 
+    @Order(1)
     static class Plain {
         @Test
         @Timeout(60)
-        void members_start_before_their_class() throws InterruptedException {
-            while (Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("actd-worker"))) Thread.sleep(10);
+        void members_start_before_their_class() throws Exception {
+            assertEquals(List.of(), usedClusters);
+            while ((earlyCluster = clusterWithLog()) == null) Thread.sleep(10);
+        }
+
+        /** The directory of a cluster of this run whose member has created its log; null if there is none. */
+        private static Path clusterWithLog() throws IOException {
+            for (var run : runDirectories()) {
+                if (otherRuns.contains(run)) continue;
+                try (var clusters = Files.newDirectoryStream(run, "cluster*")) {
+                    for (var cluster : clusters) {
+                        if (Files.exists(cluster.resolve("m1/member/wal"))) return cluster;
+                    }
+                }
+            }
+            return null;
         }
     }
 
-    private static long leftovers() throws IOException {
+    private static Set<Path> runDirectories() throws IOException {
         var ours = "actd-junit5-" + ProcessHandle.current().pid() + "-";
         try (var files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             return files.filter(file -> file.getFileName().toString().startsWith(ours))
-                    .count();
+                    .collect(Collectors.toSet());
         }
     }
 
@@ -61,7 +88,7 @@ class EmptyStoreIT {
     void each_class_begins_with_an_empty_store_and_nothing_is_left_after_the_last() throws Exception {
         var killed = Files.createTempDirectory("actd-junit5-" + Long.MAX_VALUE + "-");
         Files.setLastModifiedTime(killed, FileTime.from(Instant.EPOCH));
-        long before = leftovers();
+        otherRuns = runDirectories();
         var others = Thread.getAllStackTraces().keySet();
         var summary = new SummaryGeneratingListener();
         var request = LauncherDiscoveryRequestBuilder.request()
@@ -69,12 +96,15 @@ class EmptyStoreIT {
                         DiscoverySelectors.selectClass(Plain.class),
                         DiscoverySelectors.selectClass(First.class),
                         DiscoverySelectors.selectClass(Second.class))
+                .configurationParameter(
+                        ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, ClassOrderer.OrderAnnotation.class.getName())
                 .build();
         LauncherFactory.create().execute(request, summary);
         assertEquals(3, summary.getSummary().getTestsSucceededCount(), () -> summary.getSummary()
                 .getFailures()
                 .toString());
-        assertEquals(before, leftovers());
+        assertEquals(earlyCluster, usedClusters.getFirst());
+        assertEquals(otherRuns, runDirectories());
         assertFalse(Files.exists(killed));
         for (var thread : Thread.getAllStackTraces().keySet()) {
             if (others.contains(thread) || !thread.getName().matches("actd-(pekko|worker).*")) continue;

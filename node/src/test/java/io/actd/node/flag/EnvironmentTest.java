@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Spec OP-4 to OP-6. */
 class EnvironmentTest {
@@ -45,7 +49,24 @@ class EnvironmentTest {
 
     @Test // OP-6
     void unknown_variables_only_warn() throws Exception {
-        apply(Map.of("ETCD_FOO", "x", "ETCD_VERIFY", "all", "ETCD_VERSION", "3", "PATH", "/bin"));
+        var logger = (Logger) LoggerFactory.getLogger(Environment.class);
+        var events = new ListAppender<ILoggingEvent>();
+        events.start();
+        logger.addAppender(events);
+        try {
+            var settings = apply(Map.of("ETCD_FOO", "x", "ETCD_VERIFY", "all", "ETCD_VERSION", "3", "PATH", "/bin"));
+            assertFalse(settings.isSet("version"));
+        } finally {
+            logger.detachAppender(events);
+        }
+        assertEquals(
+                List.of(
+                        "WARN unrecognized environment variable: ETCD_FOO=x",
+                        "WARN unrecognized environment variable: ETCD_VERSION=3"),
+                events.list.stream()
+                        .map(event -> event.getLevel() + " " + event.getMessage() + ": "
+                                + event.getKeyValuePairs().getFirst().value)
+                        .toList());
     }
 
     @Test // OP-9
