@@ -7,15 +7,12 @@ import io.actd.api.call.Pending;
 import io.actd.api.call.StreamedResponse;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.environment.Memory;
-import io.actd.protocol.api.PutResponse;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The answer of a unary call as JSON: the very future that the connection waits for. */
 final class JsonAnswer extends Pending<HttpResponse> implements Answer {
-    private static final PutAnswers PUTS = new PutAnswers();
-
     private final boolean trailers;
     private final Memory.Share replies;
     private final BiConsumer<StreamedResponse, JsonAnswer> streams;
@@ -41,7 +38,7 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     @Override
     public boolean ok(Message response) {
         if (isDone()) return false;
-        byte[] json = response instanceof PutResponse put ? PUTS.write(put) : JsonWriter.message(response);
+        byte[] json = JsonWriter.message(response);
         return complete(
                 json.length > WaitingAnswer.LEAST_BYTES
                         ? JsonResponses.ok(WaitingAnswer.of(json, replies))

@@ -12,14 +12,10 @@ final class JsonNumbers {
     /** Longer numbers fit no field, and take long to read. */
     private static final int MOST_CHARS = 400;
 
-    /** So many digits always fit. */
-    private static final int SAFE_DIGITS = 18;
-
     private JsonNumbers() {}
 
     /** Throws {@link NumberFormatException} if it is no number of JSON, not whole, or does not fit. */
     static long parse(String text, boolean signed) {
-        if (isShort(text)) return Long.parseLong(text);
         if (text.length() > MOST_CHARS || !NUMBER.matcher(text).matches()) throw new NumberFormatException(text);
         var exact = new BigDecimal(text).stripTrailingZeros();
         // Checked before the number is written out: 1e999999999 is a short text.
@@ -29,13 +25,5 @@ final class JsonNumbers {
                 signed ? whole.bitLength() < Long.SIZE : whole.signum() >= 0 && whole.compareTo(MAX_UNSIGNED) <= 0;
         if (!fits) throw new NumberFormatException(text);
         return whole.longValue();
-    }
-
-    private static boolean isShort(String text) {
-        if (text.isEmpty() || text.length() > SAFE_DIGITS || (text.charAt(0) == '0' && text.length() > 1)) return false;
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) < '0' || text.charAt(i) > '9') return false;
-        }
-        return true;
     }
 }

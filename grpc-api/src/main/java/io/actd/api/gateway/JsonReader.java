@@ -19,7 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Reads messages from JSON (spec wire.md §8.2). */
+/**
+ * Reads messages from JSON (spec wire.md §8.2), token by token.
+ *
+ * <p>Protobuf's {@code JsonFormat} (3.25) cannot replace it. It first builds a tree of the whole text, which takes 63 MB for a request
+ * of 1.5 MB with an array of zeros in an unknown field. It also differs from etcd on 15 of 426 recorded requests: it accepts comments,
+ * duplicate fields and numbers such as {@code 01}, and rejects line breaks in Base64.
+ */
 final class JsonReader {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the protobuf encoding of one message to JSON. The encoding may arrive in parts that end behind a field or behind the
- * length prefix of a nested message, so the message need not fit into memory.
+ * length prefix of a nested message, so the message need not fit into memory. Protobuf's {@code JsonFormat} prints only
+ * messages that are in memory as a whole.
  */
 final class JsonTranscoder {
     /** A message whose object is open. */
     private static final class OpenMessage {
-        final JsonType type;
+        final Descriptor type;
         /** The offset in the whole encoding at which it ends. */
         final long end;
         /** The repeated field whose array is open. */
@@ -28,7 +29,7 @@ final class JsonTranscoder {
         FieldDescriptor array;
 
         OpenMessage(Descriptor type, long end) {
-            this.type = JsonType.of(type);
+            this.type = type;
             this.end = end;
         }
     }
@@ -98,14 +99,14 @@ final class JsonTranscoder {
     @SuppressWarnings("ReferenceEquality") // descriptors are singletons
     private void writeField(OpenMessage message, CodedInputStream in) throws IOException {
         int tag = in.readTag();
-        var field = message.type.field(WireFormat.getTagFieldNumber(tag));
+        var field = message.type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
         if (field == null) {
             in.skipField(tag);
             return;
         }
         if (field != message.array) {
             if (message.array != null) out.writeEndArray();
-            out.writeFieldName(message.type.name(field));
+            out.writeFieldName(field.getName());
             message.array = field.isRepeated() ? field : null;
             if (field.isRepeated()) out.writeStartArray();
         }

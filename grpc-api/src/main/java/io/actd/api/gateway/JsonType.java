@@ -1,6 +1,5 @@
 package io.actd.api.gateway;
 
-import com.fasterxml.jackson.core.io.SerializedString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.HashMap;
@@ -13,15 +12,9 @@ final class JsonType {
     private static final Map<Descriptor, JsonType> KNOWN = new ConcurrentHashMap<>();
 
     private final Map<String, FieldDescriptor> byName = new HashMap<>();
-    private final Descriptor message;
-    private final SerializedString[] names;
 
     private JsonType(Descriptor message) {
         var fields = message.getFields();
-        this.message = message;
-        this.names = fields.stream()
-                .map(field -> new SerializedString(field.getName()))
-                .toArray(SerializedString[]::new);
         if (fields.size() > Long.SIZE)
             throw new IllegalArgumentException(message.getFullName() + " has too many fields");
         for (var field : fields) {
@@ -38,14 +31,5 @@ final class JsonType {
     @Nullable
     FieldDescriptor field(String name) {
         return byName.get(name);
-    }
-
-    @Nullable
-    FieldDescriptor field(int number) {
-        return message.findFieldByNumber(number);
-    }
-
-    SerializedString name(FieldDescriptor field) {
-        return names[field.getIndex()];
     }
 }
