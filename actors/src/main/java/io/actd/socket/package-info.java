@@ -1,5 +1,5 @@
 /**
- * The TCP sockets of the client ports and the peer ports (ADR 12 and 15). A message and its answer need one read and one write.
+ * The TCP sockets of the peer ports (ADR 15). A message and its answer need one read and one write.
  *
  * <pre>
  *   Poller: waits for all sockets ─┬─▶ Acceptor: a new connection

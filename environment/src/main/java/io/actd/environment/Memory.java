@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The door to memory: limits the bytes of clients and peers that one member may hold, separately for each {@link Holder}.
@@ -29,8 +30,8 @@ public final class Memory {
         LOG(10, 256),
         /** Requests of clients that have not arrived completely. */
         REQUESTS(5, 256),
-        /** In HTTP/2 connections: the metadata of open calls, requests not read yet, and short answers not sent yet. */
-        CONNECTIONS(5, 256),
+        /** In client connections: open calls with their metadata, requests not read yet, and short answers not sent yet. */
+        CONNECTIONS(5, 512),
         /** Requests of unary calls and range streams that wait for their response, for example for a read index. */
         CALLS(4, 256),
         /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
@@ -76,16 +77,27 @@ public final class Memory {
 
     /** The limit of one holder, and the bytes it holds now. */
     public static final class Share {
+        /** A connection gets this much even if the others have used up the limit, so that its small requests are served. */
+        private static final long GUARANTEED_BYTES = 32 << 10;
+
+        /** A connection may hold this many times what it leaves free: three quarters of the limit, if it is alone. */
+        private static final int HELD_PER_FREE_BYTE = 3;
+
         private final LongSupplier aloneBytes;
         private final IntSupplier members;
+
+        /** Null unless this is the part of one connection, whose bytes also count in {@code total}. */
+        private final @Nullable Share total;
+
         private final AtomicLong heldBytes = new AtomicLong();
         private volatile LongSupplier held = heldBytes::get;
 
         private Share(long aloneBytes, IntSupplier members) {
-            this(() -> aloneBytes, members);
+            this(() -> aloneBytes, members, null);
         }
 
-        private Share(LongSupplier aloneBytes, IntSupplier members) {
+        private Share(LongSupplier aloneBytes, IntSupplier members, @Nullable Share total) {
+            this.total = total;
             this.aloneBytes = aloneBytes;
             this.members = members;
         }
@@ -108,11 +120,24 @@ public final class Memory {
         /**
          * Holds this many more bytes, unless that exceeds the limit. An empty holder takes any amount, or the largest requests
          * would never be served. If true, {@link #free} them later.
+         *
+         * <p>The share of a connection holds at most three times what remains free in total. Its first 32 KiB may
+         * exceed the total limit, until that is held twice.
          */
         public boolean tryTake(long bytes) {
-            if (fits(heldBytes.getAndAdd(bytes), bytes)) return true;
+            long before = heldBytes.getAndAdd(bytes);
+            if (total == null ? fits(before, bytes) : tryTakeFrom(total, before, bytes)) return true;
             heldBytes.addAndGet(-bytes);
             return false;
+        }
+
+        private boolean tryTakeFrom(Share all, long before, long bytes) {
+            if (before + bytes <= GUARANTEED_BYTES && all.heldBytes() < 2 * all.limitBytes()) {
+                all.take(bytes);
+                return true;
+            }
+            long leftFree = all.limitBytes() - all.heldBytes() - bytes;
+            return (before <= 0 || (before + bytes) / HELD_PER_FREE_BYTE <= leftFree) && all.tryTake(bytes);
         }
 
         private boolean fits(long before, long bytes) {
@@ -122,10 +147,11 @@ public final class Memory {
         /** Holds this many more bytes, even beyond the limit: accepted data is never dropped. */
         public void take(long bytes) {
             heldBytes.addAndGet(bytes);
+            if (total != null) total.take(bytes);
         }
 
         public void free(long bytes) {
-            heldBytes.addAndGet(-bytes);
+            take(-bytes);
         }
 
         /** Sets the bytes held, for a holder with one owner that knows the sum. */
@@ -184,8 +210,19 @@ public final class Memory {
         LongSupplier restBytes =
                 () -> heapBytes - Math.min(state.heldBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
         for (var holder : Holder.values()) {
-            shares.putIfAbsent(holder, new Share(() -> holder.limitBytes(restBytes.getAsLong()), members));
+            shares.putIfAbsent(holder, new Share(() -> holder.limitBytes(restBytes.getAsLong()), members, null));
         }
+    }
+
+    private Memory(Memory total) {
+        total.shares.forEach((holder, all) -> shares.put(holder, new Share(all.aloneBytes, all.members, all)));
+    }
+
+    /**
+     * Returns the view of one client connection. Its bytes count here too, but it cannot use up a limit: see {@link Share#tryTake}.
+     */
+    public Memory forConnection() {
+        return new Memory(this);
     }
 
     /** A share without a limit, for memory that its user bounds in another way. */

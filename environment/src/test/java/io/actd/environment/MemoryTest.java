@@ -80,4 +80,23 @@ class MemoryTest {
         assertEquals(0, other.of(Holder.LOG).heldBytes());
         assertEquals(0, one.of(Holder.WATCHES).heldBytes());
     }
+
+    @Test
+    void greedyConnections_leaveRoomForOthers() {
+        var memory = Memory.ofHeap(1 << 30).withLimit(Holder.REQUESTS, 4_000_000);
+        var total = memory.of(Holder.REQUESTS);
+        var first = memory.forConnection().of(Holder.REQUESTS);
+        while (first.tryTake(1000)) {}
+        assertEquals(3_000_000, total.heldBytes());
+        assertTrue(memory.forConnection().of(Holder.REQUESTS).tryTake(1_000_000));
+
+        var late = memory.forConnection().of(Holder.REQUESTS);
+        assertTrue(late.tryTake(32 << 10));
+        assertFalse(late.tryTake(1));
+        first.free(3_000_000);
+        assertEquals(1_000_000 + (32 << 10), total.heldBytes());
+
+        while (memory.forConnection().of(Holder.REQUESTS).tryTake(1000)) {}
+        assertEquals(8_000_000, total.heldBytes(), 1000);
+    }
 }

@@ -7,6 +7,7 @@ import io.actd.api.rpc.GrpcCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -26,16 +27,14 @@ final class FrontDoor implements Function<HttpRequest, CompletionStage<HttpRespo
     private final GrpcCalls calls;
     private final HttpPages pages;
     private final Materializer materializer;
-    private final boolean secure;
+
     private final Traffic traffic;
 
-    /** @param secure whether clients speak TLS */
-    FrontDoor(GrpcCalls calls, HttpPages pages, Materializer materializer, boolean secure, Traffic traffic) {
+    FrontDoor(GrpcCalls calls, HttpPages pages, Materializer materializer, Traffic traffic) {
         this.traffic = traffic;
         this.calls = calls;
         this.pages = pages;
         this.materializer = materializer;
-        this.secure = secure;
     }
 
     @Override
@@ -59,10 +58,19 @@ final class FrontDoor implements Function<HttpRequest, CompletionStage<HttpRespo
         }
         boolean post = request.method().equals(HttpMethods.POST);
         // Without TLS all of HTTP/2 is for gRPC (spec wire.md §9).
+        boolean secure = request.getAttribute(AttributeKeys.sslSession).isPresent();
         if (isHttp2(request) && (!secure || (post && calls.knows(scalaRequest)))) {
             var type = request.entity().getContentType();
             var text = "invalid gRPC request content-type \"" + type + "\"";
-            return refused(request, 415, new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
+            request.discardEntityBytes(materializer);
+            var rejected = Answers.failed(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text))
+                    .withStatus(415);
+            // etcd sends no body. A person who tries the bare address is told what to do.
+            return CompletableFuture.completedFuture(
+                    request.getUri().path().equals("/")
+                            ? rejected.withEntity(
+                                    "without TLS, HTTP/2 serves only gRPC; use HTTP/1.1 for JSON, /health and /metrics\n")
+                            : rejected);
         }
         return pages.handle(request).exceptionally(FrontDoor::broken);
     }
@@ -77,11 +85,6 @@ final class FrontDoor implements Function<HttpRequest, CompletionStage<HttpRespo
 
     private static boolean isHttp2(HttpRequest request) {
         return request.protocol().value().equals("HTTP/2.0");
-    }
-
-    private CompletionStage<HttpResponse> refused(HttpRequest request, int httpStatus, GrpcStatus status) {
-        request.discardEntityBytes(materializer);
-        return CompletableFuture.completedFuture(Answers.failed(status).withStatus(httpStatus));
     }
 
     private static HttpResponse broken(Throwable failure) {

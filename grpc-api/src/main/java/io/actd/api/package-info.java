@@ -2,12 +2,12 @@
  * The etcd API on the wire. One port speaks gRPC and plain HTTP (spec wire.md §9):
  *
  * <pre>
- *   socket → FrontDoor ─┬─ gRPC → rpc.GrpcCalls ──────────────────┬─→ call.CallChain ─┬─ unary  → service.* → MemberApi
- *                       │                                         │                   └─ stream → stream.*, concurrency.*
+ *   Netty  → FrontDoor ─┬─ gRPC → rpc.GrpcCalls ──────────────────┬─→ call.CallChain ─→ services → MemberApi
+ *                       │                                         │
  *                       └─ HTTP → http.HttpPages ─ /v3/ → gateway.Gateway
  * </pre>
  *
- * {@link io.actd.api.ApiServer} is the door; only {@code node} opens it.
+ * {@link io.actd.api.ApiServer} is the entry point.
  */
 @NullMarked
 package io.actd.api;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.recorded.Certificates;
-import io.actd.api.rpc.Frames;
 import io.actd.protocol.api.PutRequest;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a good call: nothing a request holds may end the connection.
  */
 class BadInputTest {
-    private static final ByteString GOOD = Frames.encode(
+    private static final ByteString GOOD = LiveServer.frame(
             PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("v")).build());
 
     private static LiveServer server;

@@ -10,6 +10,7 @@ import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.PutRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,8 +52,7 @@ class HttpSideTest {
                 false,
                 true,
                 LoginConfig.DEFAULTS,
-                null,
-                true);
+                null);
         server = LiveServer.start(dir, config, metrics, 2L << 30, api -> api);
     }
 
@@ -226,7 +226,17 @@ class HttpSideTest {
     }
 
     @Test
-    void reflectionAskedFor_namesTheServices() throws Exception {
+    void reflectionRequestBeyondTheLimit_isRejected() {
+        var large = PutRequest.newBuilder()
+                .setValue(LiveServer.bytes("v".repeat(3 << 20)))
+                .build();
+        var status = LiveServer.refusal(
+                () -> server.call("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", large, large));
+        assertTrue(status.startsWith("RESOURCE_EXHAUSTED grpc: received message larger than max"), status);
+    }
+
+    @Test
+    void reflection_namesTheServices() throws Exception {
         var answers = new Answered<Empty, Empty>();
         var requests = StreamCallsTest.bidi(
                 server.channel(),

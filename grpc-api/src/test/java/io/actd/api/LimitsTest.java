@@ -10,7 +10,6 @@ import com.google.protobuf.MessageLite;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.metrics.Limit;
-import io.actd.api.rpc.Frames;
 import io.actd.environment.Memory;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,9 +79,8 @@ class LimitsTest {
                 false,
                 true,
                 defaults.login(),
-                null,
-                false);
-        return LiveServer.start(dir, config, metrics, 2L << 30, api -> api, ConnectionContext.noEncryption(), settings);
+                null);
+        return LiveServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
     }
 
     /** A bare HTTP/2 connection. */
@@ -249,6 +246,36 @@ class LimitsTest {
     }
 
     @Test
+    void incompleteStreamMessage_timesOut() throws Exception {
+        try (var server = start(0, "actd.api.request-patience = 300 ms");
+                var socket = connect(server)) {
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
+            send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
+            await("a count", () -> met.containsKey(Limit.BODY));
+        }
+    }
+
+    @Test
+    void incompleteRequestsOfOneConnection_leaveRoomForOthers() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var requests = server.member().memory().of(Memory.Holder.REQUESTS);
+            long taken = requests.limitBytes() - 400_000;
+            requests.take(taken);
+            var incomplete = Arrays.copyOf(new byte[] {0, 0, 1, 0, 0}, 10_000);
+            for (int i = 0; i < 50; i++) {
+                send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Watch/Watch"));
+                send(socket, DATA, 0, 2 * i + 1, incomplete);
+            }
+            for (int i = 0; i < 50 + 15; i++) next(socket, HEADERS); // all responses begin, and some fail
+            var answers = new Answered<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k".repeat(30_000)));
+            assertTrue(answers.next().getCreated());
+            requests.free(taken);
+        }
+    }
+
+    @Test
     void a_request_in_two_reads_holds_up_no_other_call() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
@@ -256,7 +283,7 @@ class LimitsTest {
                     .setKey(bytes("k"))
                     .setValue(bytes("v".repeat(20_000)))
                     .build();
-            byte[] message = Frames.encode(put).toArray();
+            byte[] message = LiveServer.frame(put).toArray();
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, Arrays.copyOf(message, 10_000));
             ask(
@@ -279,6 +306,21 @@ class LimitsTest {
         }
     }
 
+    @Test
+    void idleStreamsOfOneConnection_areLimited_andLeaveRoomForOthers() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            memory.take(memory.limitBytes() - 400_000);
+            for (int i = 0; i < 100; i++)
+                send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
+            await("a count", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
+            var answers = new Answered<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
+            assertTrue(answers.next().getCreated());
+        }
+    }
+
     /** Unread answers wait in memory, up to a limit, and other clients go on. */
     @Test
     void answers_that_are_not_read() throws Exception {
@@ -295,12 +337,13 @@ class LimitsTest {
             try (var socket = connect(server)) {
                 int asked = (int) (replies.limitBytes() >> 20) + 10;
                 for (int i = 0; i < asked; i++) ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
-                await(
-                        "no room for one more",
-                        () -> replies.heldBytes() + large.getSerializedSize() > replies.limitBytes());
-                assertEquals("UNKNOWN etcdserver: too many requests", LiveServer.refusal(() -> calls.range(get)));
-                await("the limit", () -> replies.heldBytes() <= replies.limitBytes());
+                await("most of the memory", () -> replies.heldBytes() > replies.limitBytes() * 2 / 3);
+                assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
+                assertTrue(replies.heldBytes() <= replies.limitBytes());
 
+                long rest = replies.limitBytes();
+                replies.take(rest);
+                assertEquals("UNKNOWN etcdserver: too many requests", LiveServer.refusal(() -> calls.range(get)));
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
                 // The command was carried out, and only its answer is lost.
@@ -308,6 +351,7 @@ class LimitsTest {
                         "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
                         LiveServer.refusal(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
+                replies.free(rest);
             }
             await("memory", () -> replies.heldBytes() == 0);
             assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
@@ -348,7 +392,7 @@ class LimitsTest {
             var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
             try (var socket = connect(server)) {
                 ask(socket, 1, "/etcdserverpb.KV/Range", get);
-                await("a count", () -> memory.heldBytes() > 0);
+                await("a count", () -> memory.heldBytes() > 30_000);
                 var replies = server.member().memory().of(Memory.Holder.REPLIES);
                 assertEquals(values == 2, replies.heldBytes() == 0, "only a long range has more to read");
             }
@@ -369,7 +413,7 @@ class LimitsTest {
             send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
             send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
             next(socket, HEADERS); // the trailers
-            assertEquals(0, replies.heldBytes());
+            await("memory", () -> replies.heldBytes() == 0);
 
             ask(socket, 3, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
@@ -436,7 +480,7 @@ class LimitsTest {
     /** A whole request, whose answer is never read. */
     private static void ask(Socket socket, int stream, String path, MessageLite request) throws IOException {
         send(socket, HEADERS, 4, stream, headers(path));
-        send(socket, DATA, 1, stream, Frames.encode(request).toArray());
+        send(socket, DATA, 1, stream, LiveServer.frame(request).toArray());
     }
 
     /** HPACK with the names of its own table; nothing is remembered. */

@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.rpc.Frames;
+import io.actd.api.transport.ClientPort;
+import io.actd.api.transport.Endpoint;
 import io.actd.corruption.CorruptionChecks;
 import io.actd.door.MemberMetrics;
 import io.actd.environment.Clock;
@@ -27,20 +31,23 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.SslContext;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 
 /** A real member of a cluster of one behind a real port, and a gRPC client that is not ours. */
 public final class LiveServer implements AutoCloseable {
@@ -52,11 +59,18 @@ public final class LiveServer implements AutoCloseable {
 
     private final ActorSystem<Member.Command> system;
     private final MemberApi member;
-    private final ApiServer server;
+    private final ApiServer api;
+    private final ClientPort server;
     private final ManagedChannel channel;
     private final AtomicBoolean serving;
 
-    private LiveServer(ActorSystem<Member.Command> system, MemberApi member, ApiServer server, AtomicBoolean serving) {
+    private LiveServer(
+            ActorSystem<Member.Command> system,
+            MemberApi member,
+            ApiServer api,
+            ClientPort server,
+            AtomicBoolean serving) {
+        this.api = api;
         this.serving = serving;
         this.system = system;
         this.member = member;
@@ -72,11 +86,11 @@ public final class LiveServer implements AutoCloseable {
     public static LiveServer start(
             Path dir, ApiConfig config, ApiMetrics metrics, long quotaBytes, UnaryOperator<MemberApi> view)
             throws Exception {
-        return start(dir, config, metrics, quotaBytes, view, ConnectionContext.noEncryption(), "");
+        return start(dir, config, metrics, quotaBytes, view, null, "");
     }
 
     /**
-     * @param context with TLS or without
+     * @param tls null for plaintext
      * @param settings of the actor system, more than its defaults
      */
     public static LiveServer start(
@@ -85,16 +99,16 @@ public final class LiveServer implements AutoCloseable {
             ApiMetrics metrics,
             long quotaBytes,
             UnaryOperator<MemberApi> view,
-            ConnectionContext context,
+            Supplier<SslContext> tls,
             String settings)
             throws Exception {
-        return start(dir, config, metrics, quotaBytes, view, context, settings, Memory.ofHeap(1 << 30));
+        return start(dir, config, metrics, quotaBytes, view, tls, settings, Memory.ofHeap(1 << 30));
     }
 
     /** With these memory limits. */
     public static LiveServer start(Path dir, Memory memory) throws Exception {
         var config = ApiConfig.defaults("3.6.0");
-        return start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, ConnectionContext.noEncryption(), "", memory);
+        return start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, null, "", memory);
     }
 
     private static LiveServer start(
@@ -103,7 +117,7 @@ public final class LiveServer implements AutoCloseable {
             ApiMetrics metrics,
             long quotaBytes,
             UnaryOperator<MemberApi> view,
-            ConnectionContext context,
+            Supplier<SslContext> tls,
             String settings,
             Memory memory)
             throws Exception {
@@ -116,11 +130,9 @@ public final class LiveServer implements AutoCloseable {
                         ConfigFactory.parseString(settings + "\n" + PEKKO).withFallback(ConfigFactory.load())));
         var member = view.apply(ready.get(30, TimeUnit.SECONDS));
         var serving = new AtomicBoolean(true);
-        var server = ApiServer.prepare(system, member, config, metrics, serving::get)
-                .bind("127.0.0.1", 0, context)
-                .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
-        return new LiveServer(system, member, server, serving);
+        var api = new ApiServer(system, member, config, metrics, serving::get);
+        var server = api.bind(new Endpoint(new InetSocketAddress("127.0.0.1", 0), tls == null, tls), Traffic.ALL);
+        return new LiveServer(system, member, api, server, serving);
     }
 
     private static MemberConfig memberConfig(Path dir, long quotaBytes) {
@@ -165,8 +177,20 @@ public final class LiveServer implements AutoCloseable {
         return member;
     }
 
-    public ApiServer server() {
-        return server;
+    /** The message with gRPC's prefix. */
+    public static org.apache.pekko.util.ByteString frame(MessageLite message) {
+        return org.apache.pekko.util.ByteString.fromArrayUnsafe(
+                Frames.withPrefix(message.getSerializedSize(), message.toByteArray()));
+    }
+
+    public ApiServer api() {
+        return api;
+    }
+
+    /** Stops serving clients as a member does. */
+    public CompletionStage<Done> stopServing(Duration grace) {
+        api.stop();
+        return server.stop(grace);
     }
 
     /** Tells the server whether all client ports of the member accept connections. */
@@ -175,7 +199,7 @@ public final class LiveServer implements AutoCloseable {
     }
 
     public int port() {
-        return server.address().getPort();
+        return server.port();
     }
 
     public ManagedChannel channel() {
@@ -249,7 +273,7 @@ public final class LiveServer implements AutoCloseable {
     @Override
     public void close() throws Exception {
         channel.shutdownNow();
-        server.stop(Duration.ofSeconds(1)).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        stopServing(Duration.ofSeconds(1)).toCompletableFuture().get(10, TimeUnit.SECONDS);
         AskPattern.<Member.Command, Done>ask(system, Member.Stop::new, Duration.ofSeconds(20), system.scheduler())
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);

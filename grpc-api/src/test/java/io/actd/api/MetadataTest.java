@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.api.config.ApiConfig;
-import io.actd.api.http2.RequestHead;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
@@ -134,7 +133,7 @@ class MetadataTest {
         ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put);
         assertEquals(1, answers.next().getEventsCount());
 
-        metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(RequestHead.MAX_BYTES));
+        metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(2 << 20));
         assertEquals(
                 "RESOURCE_EXHAUSTED actd: received metadata larger than max (2097152 bytes, 250 fields)",
                 LiveServer.refusal(() -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put)));

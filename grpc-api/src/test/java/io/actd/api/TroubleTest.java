@@ -52,8 +52,7 @@ class TroubleTest {
                 false,
                 true,
                 LoginConfig.DEFAULTS,
-                null,
-                false);
+                null);
     }
 
     /** Counts handled calls by {@code method code}. */
@@ -155,7 +154,7 @@ class TroubleTest {
             var answers = new Answered<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
             assertTrue(answers.next().getCreated());
-            server.server().stop(Duration.ofSeconds(2)).toCompletableFuture().get(20, TimeUnit.SECONDS);
+            server.stopServing(Duration.ofSeconds(2)).toCompletableFuture().get(20, TimeUnit.SECONDS);
             assertEquals("UNAVAILABLE etcdserver: server stopped", answers.status());
         }
     }

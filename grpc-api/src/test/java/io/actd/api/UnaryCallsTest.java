@@ -350,9 +350,6 @@ class UnaryCallsTest {
         assertEquals(
                 "UNIMPLEMENTED unknown method Get for service etcdserverpb.KV",
                 refusal(() -> server.call("etcdserverpb.KV/Get", any, any)));
-        assertEquals( // spec MD-6
-                "UNIMPLEMENTED unknown service grpc.reflection.v1alpha.ServerReflection",
-                refusal(() -> server.call("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", any, any)));
     }
 
     @Test

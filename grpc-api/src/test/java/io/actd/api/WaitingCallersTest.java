@@ -154,7 +154,7 @@ class WaitingCallersTest {
         lock(1, CallOptions.DEFAULT).next();
         var second = lock(2, CallOptions.DEFAULT);
         LiveServer.await("in line", () -> keys() == 2);
-        server.server().stop(Duration.ofMinutes(1));
+        server.stopServing(Duration.ofMinutes(1));
         assertTrue(second.status().endsWith("etcdserver: server stopped"));
     }
 

@@ -10,18 +10,28 @@ import io.actd.protocol.Refusal;
 import io.actd.protocol.RequestException;
 import io.actd.state.DeferredResponse;
 import io.actd.state.ResponseReader;
+import io.grpc.Context;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A unary call waiting for its answer. The first answer counts, on any thread.
+ * The context of a unary call. A service method either returns a stage of its own, or returns {@link #response} and completes that
+ * through this object, for example by passing it to an actor as its {@link Reply}. The first outcome counts, on any thread.
  *
  * <p>A deadline sets no timer: the member answers everything within T (spec OP-61), and clients watch their own deadlines. This
  * class only suppresses answers that come too late. {@link #mayWait} changes that.
  */
 public final class Call implements Reply {
+    static final Context.Key<Call> KEY = Context.key("call");
+
+    /** The rest of a response that is too large for memory, and what frees its memory if it is not sent. */
+    private record Attached(StreamedResponse response, Runnable discard) {}
+
+    private final CompletableFuture<Message> response = new CompletableFuture<>();
     private final Method.Unary<?> method;
     private final Caller caller;
     private final Answer answer;
@@ -32,6 +42,8 @@ public final class Call implements Reply {
     private final long mark;
     /** Null if the call is not traced. */
     private final ApiMetrics.@Nullable Trace trace;
+
+    private volatile @Nullable Attached attached;
 
     /** The refusal to send if there is no memory for the answer. */
     private Refusal noRoom = Refusal.TOO_MANY_REQUESTS;
@@ -57,6 +69,17 @@ public final class Call implements Reply {
         this.trace = method.counters().trace(caller.traceParent());
     }
 
+    /** The call whose service method is running on this thread. */
+    public static Call current() {
+        return Objects.requireNonNull(KEY.get(), "not within a unary method");
+    }
+
+    /** Completed by {@link #ok}, {@link #refuse} and their like. A response that is read while it is sent has no key-values here. */
+    @SuppressWarnings("unchecked") // the actors respond with the type that belongs to the request
+    public <R extends Message> CompletionStage<R> response() {
+        return (CompletionStage<R>) response;
+    }
+
     public Caller caller() {
         return caller;
     }
@@ -67,7 +90,7 @@ public final class Call implements Reply {
         ended.thenAccept(status -> {
             if (!status.equals(GrpcStatus.OK)) onFailure.run();
         });
-        answer.whenAbandoned(() -> fail(GrpcStatus.CLIENT_LEFT));
+        answer.whenAbandoned(() -> abort(GrpcStatus.CLIENT_LEFT));
         longCalls.watch(this, ended);
     }
 
@@ -104,7 +127,7 @@ public final class Call implements Reply {
                     return () -> encoding.execute(() -> sendWhole(reader));
                 }
                 try {
-                    var reader = response.open(member.memory().of(Memory.Holder.REPLIES));
+                    var reader = response.open(caller.memory(Memory.Holder.REPLIES, member.memory()));
                     return () -> encoding.execute(() -> sendInParts(reader, member));
                 } catch (RequestException noMemory) {
                     return () -> refuse(Refusal.RESPONSE_DROPPED);
@@ -123,77 +146,87 @@ public final class Call implements Reply {
 
     private void sendInParts(ResponseReader reader, Reads member) {
         requestMemory.close();
-        var response = new StreamedResponse(() -> reader, member.listExecutor(), true);
-        LongAnswer.FORGOTTEN.register(response, reader::close);
-        if (!ok(response, reader.skeleton())) reader.close();
+        ok(reader.skeleton(), new StreamedResponse(() -> reader, member.listExecutor(), true), reader::close);
     }
 
-    public void ok(Message response) {
-        requestMemory.close();
-        if (caller.stoppedWaiting()) {
-            refuse(Refusal.DEADLINE_EXCEEDED);
-            return;
-        }
-        try {
-            if (answer.ok(response)) {
-                method.counters().sent(response.getSerializedSize());
-                ended(GrpcStatus.OK, response);
-            }
-        } catch (WaitingAnswer.NoRoom e) {
-            refuse(noRoom);
-        } catch (RuntimeException e) {
-            broken(e);
-        }
+    public void ok(Message message) {
+        response.complete(message);
     }
 
-    /** Answers a read with a response that is read from the store while it is sent; {@code open} begins to read. */
-    public void ok(Supplier<ResponseReader> open, Reads member) {
+    /**
+     * Answers a read with a response that is read from the store while it is sent.
+     *
+     * @param empty the default instance of the response's type
+     * @param open begins to read
+     */
+    public void ok(Message empty, Supplier<ResponseReader> open, Reads member) {
         var memory = requestMemory;
         // The request may wait long for its executor. Once it is open, the reader accounts for it.
-        var response = new StreamedResponse(
-                () -> {
-                    try (memory) {
-                        return open.get();
-                    }
-                },
-                member.listExecutor(),
-                false);
-        LongAnswer.FORGOTTEN.register(response, memory::close);
-        if (!ok(response, null)) memory.close();
+        Supplier<ResponseReader> opening = () -> {
+            try (memory) {
+                return open.get();
+            }
+        };
+        ok(empty, new StreamedResponse(opening, member.listExecutor(), false), memory::close);
     }
 
-    /** False if the response will not be sent. */
-    private boolean ok(StreamedResponse response, @Nullable Message skeleton) {
-        if (caller.stoppedWaiting()) refuse(Refusal.DEADLINE_EXCEEDED);
-        if (!answer.ok(response)) return false;
-        ended(GrpcStatus.OK, skeleton);
-        return true;
+    private void ok(Message head, StreamedResponse streamed, Runnable discard) {
+        LongAnswer.FORGOTTEN.register(streamed, discard);
+        attached = new Attached(streamed, discard);
+        if (!response.complete(head)) discard.run();
     }
 
     public void refuse(Refusal refusal) {
-        fail(GrpcStatus.of(refusal));
+        broken(new RpcFailure(refusal));
     }
 
-    public void fail(GrpcStatus status) {
-        requestMemory.close();
+    /** Fails with the status of an {@link RpcFailure}, or with an internal error if the failure is unexpected. */
+    public void broken(Throwable failure) {
+        response.completeExceptionally(failure);
+    }
+
+    /** Sends the outcome of the service method. */
+    void finish(@Nullable Message message, @Nullable Throwable failure) {
+        var large = attached;
+        attached = null;
+        if (large == null || message == null) requestMemory.close();
+        if (message == null) {
+            abort(RpcFailure.of(Objects.requireNonNull(failure)).status());
+            return;
+        }
+        if (caller.stoppedWaiting()) abort(Refusal.DEADLINE_EXCEEDED);
+        if (large == null) send(message);
+        else if (answer.ok(large.response()))
+            ended(GrpcStatus.OK, large.response().write() ? message : null);
+        else large.discard().run();
+    }
+
+    private void send(Message message) {
+        try {
+            if (answer.ok(message)) {
+                method.counters().sent(message.getSerializedSize());
+                ended(GrpcStatus.OK, message);
+            }
+        } catch (WaitingAnswer.NoRoom e) {
+            abort(noRoom);
+        } catch (RuntimeException e) {
+            abort(RpcFailure.of(e).status());
+        }
+    }
+
+    /** Fails the call at once. The service may still be working on the request, so it keeps its memory. */
+    public void abort(Refusal refusal) {
+        abort(GrpcStatus.of(refusal));
+    }
+
+    private void abort(GrpcStatus status) {
         if (answer.failed(status)) ended(status, null);
     }
 
-    /** Answers that the deadline has passed. The request is still being served, so it keeps its memory. */
-    public void expire() {
-        var status = GrpcStatus.of(Refusal.DEADLINE_EXCEEDED);
-        if (answer.failed(status)) ended(status, null);
-    }
-
-    private void ended(GrpcStatus status, @Nullable Message response) {
+    private void ended(GrpcStatus status, @Nullable Message message) {
         method.counters().handled(status.code(), mark);
         if (trace != null) trace.ended(status.code());
-        if (audited != null) audited.ended(status, response);
+        if (audited != null) audited.ended(status, message);
         ended.complete(status);
-    }
-
-    /** Answers with the status of an {@link RpcFailure}, or with an internal error if the failure is unexpected. */
-    public void broken(Throwable failure) {
-        fail(RpcFailure.of(failure).status());
     }
 }

@@ -58,7 +58,8 @@ public final class CallChain {
         var memory = calls.reserve();
         var audited = audit == null ? null : audit.begin(method.descriptor(), request, caller);
         var call = new Call(method, caller, answer, longCalls, audited, memory);
-        if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request)) call.refuse(Refusal.TOO_MANY_REQUESTS);
+        if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request))
+            call.finish(null, new RpcFailure(Refusal.TOO_MANY_REQUESTS));
         else if (audit == null || audit.room().isDone()) serve(method, request, call);
         else audit.room().thenRunAsync(() -> serve(method, request, call), member.blockingExecutor());
         return call;
@@ -80,10 +81,10 @@ public final class CallChain {
             method.counters().received(request.getSerializedSize());
             metrics.clientRequest(false, caller.apiVersion());
             var refusal = refusal(method, caller);
-            if (refusal == null) method.body().serve(request, call);
-            else call.refuse(refusal);
+            if (refusal == null) method.body().serve(request, call).whenComplete(call::finish);
+            else call.finish(null, new RpcFailure(refusal));
         } catch (RuntimeException | StackOverflowError e) {
-            call.broken(e);
+            call.finish(null, e);
         }
     }
 
@@ -120,10 +121,10 @@ public final class CallChain {
 
     /** Steps 2 to 4 of spec O-1, then identity and permission. */
     private @Nullable Refusal refusal(Method method, Caller caller) {
-        if (!method.byLearners() && member.isLearner()) return Refusal.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
+        if (method.requires().voter() && member.isLearner()) return Refusal.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
         if (member.state().isCorrupt() && !method.tellsHowTheMemberIs()) return Refusal.STORE_CORRUPT;
         if (!caller.apiVersionIsUtf8()) return Refusal.INVALID_CLIENT_API_VERSION;
         if (caller.requireLeader() && !member.status().hasLeader()) return Refusal.NO_LEADER; // spec MD-2
-        return rights.apply(caller, method.permission());
+        return rights.apply(caller, method.requires().value());
     }
 }

@@ -1,10 +1,12 @@
 package io.actd.api.call;
 
+import io.actd.environment.Memory;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.net.ssl.SSLSession;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param apiVersion {@code client-api-version}, a char for each byte; null if absent (spec MD-3)
  * @param traceParent the span of the client that the call is part of, as W3C Trace Context writes it; null if it told none
  * @param deadlineNanos {@link System#nanoTime} after which the client no longer waits, 0 without a deadline
+ * @param connectionMemory the connection's part of the member's memory; null if the server does not provide one
  */
 public record Caller(
         RemoteAddress address,
@@ -26,7 +29,20 @@ public record Caller(
         boolean requireLeader,
         @Nullable String apiVersion,
         @Nullable String traceParent,
-        long deadlineNanos) {
+        long deadlineNanos,
+        @Nullable Memory connectionMemory) {
+    /** The request attribute with {@link #connectionMemory}. */
+    public static final AttributeKey<Memory> CONNECTION_MEMORY = AttributeKey.create("connection-memory", Memory.class);
+
+    /** Equal for calls of the same connection. The address is not enough: clients of a unix socket have none. */
+    public Object connection() {
+        return connectionMemory == null ? address : connectionMemory;
+    }
+
+    /** The share that the bytes of this call count in. */
+    public Memory.Share memory(Memory.Holder holder, Memory member) {
+        return (connectionMemory == null ? member : connectionMemory).of(holder);
+    }
 
     /** False if the bytes of {@code client-api-version} were not UTF-8 (spec errors.md §1). */
     public boolean apiVersionIsUtf8() {

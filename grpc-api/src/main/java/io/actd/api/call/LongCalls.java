@@ -31,7 +31,7 @@ final class LongCalls {
     void watch(Call call, CompletionStage<?> ended) {
         waiting.add(call);
         ended.thenRun(() -> waiting.remove(call));
-        if (stopped) call.refuse(Refusal.STOPPED);
+        if (stopped) call.abort(Refusal.STOPPED);
         if (call.caller().deadlineNanos() != 0) ended.thenRun(watchDeadline(call)::cancel);
         if (call.caller().requireLeader()) ended.thenRun(watchLeader(call)::cancel);
     }
@@ -40,7 +40,7 @@ final class LongCalls {
         return system.scheduler()
                 .scheduleOnce(
                         call.caller().patience(),
-                        () -> call.refuse(Refusal.DEADLINE_EXCEEDED),
+                        () -> call.abort(Refusal.DEADLINE_EXCEEDED),
                         system.executionContext());
     }
 
@@ -49,13 +49,13 @@ final class LongCalls {
         Runnable check = () -> {
             if (member.status().hasLeader()) checksWithoutLeader.set(0);
             else if (checksWithoutLeader.incrementAndGet() >= CallWatch.CHECKS_WITHOUT_LEADER)
-                call.refuse(Refusal.NO_LEADER);
+                call.abort(Refusal.NO_LEADER);
         };
         return system.scheduler().scheduleWithFixedDelay(leaderChecks, leaderChecks, check, system.executionContext());
     }
 
     void stop() {
         stopped = true;
-        waiting.forEach(call -> call.refuse(Refusal.STOPPED));
+        waiting.forEach(call -> call.abort(Refusal.STOPPED));
     }
 }

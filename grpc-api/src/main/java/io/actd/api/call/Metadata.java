@@ -64,7 +64,8 @@ public final class Metadata {
                 "true".equals(leader),
                 version,
                 traceParent,
-                deadlineNanos);
+                deadlineNanos,
+                request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null));
     }
 
     /** Digits, at most eight, and a unit: {@code 5S}, {@code 250m}; else {@link #MALFORMED}. */

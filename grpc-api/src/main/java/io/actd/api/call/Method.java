@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.api.metrics.ApiMetrics;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -12,10 +13,7 @@ import org.apache.pekko.util.ByteString;
 public sealed interface Method {
     MethodDescriptor descriptor();
 
-    Permission permission();
-
-    /** Learners serve it too, or the method decides (spec M-14). */
-    boolean byLearners();
+    Requires requires();
 
     ApiMetrics.Rpc counters();
 
@@ -27,8 +25,7 @@ public sealed interface Method {
     /** One request, one answer. */
     record Unary<Q extends Message>(
             MethodDescriptor descriptor,
-            Permission permission,
-            boolean byLearners,
+            Requires requires,
             ApiMetrics.Rpc counters,
             Parser<Q> requests,
             UnaryBody<Q> body)
@@ -41,12 +38,11 @@ public sealed interface Method {
      */
     record Streaming<Q extends Message>(
             MethodDescriptor descriptor,
-            Permission permission,
-            boolean byLearners,
+            Requires requires,
             ApiMetrics.Rpc counters,
             Parser<Q> requests,
             boolean inParts,
-            StreamBody<Q, StreamResponse> body)
+            StreamBody<Q> body)
             implements Method {
         /** The bytes of these responses on the wire. */
         public Source<ByteString, NotUsed> encode(Source<StreamResponse, NotUsed> responses, StreamEncoding encoding) {
@@ -57,21 +53,15 @@ public sealed interface Method {
         }
     }
 
-    /** May answer at once or later, on any thread; throwing answers too. */
+    /** A call fails if this throws or if the stage fails; an {@link RpcFailure} chooses the status. */
     @FunctionalInterface
     interface UnaryBody<Q> {
-        void serve(Q request, Call call);
+        CompletionStage<Message> serve(Q request, Call call);
     }
 
-    /** As {@link StreamBody}, for a single request. If the client leaves, the stream is cancelled. */
+    /** A call ends with its stream, which is cancelled if the client leaves; an {@link RpcFailure} chooses the status. */
     @FunctionalInterface
-    interface LongBody<Q, R> {
-        Source<R, NotUsed> serve(Q request, Caller caller);
-    }
-
-    /** Answers end as the stream ends: completed, or failed with an {@link RpcFailure}. */
-    @FunctionalInterface
-    interface StreamBody<Q, R> {
-        Source<R, NotUsed> serve(Source<Q, NotUsed> requests, Caller caller);
+    interface StreamBody<Q> {
+        Source<StreamResponse, NotUsed> serve(Source<Q, NotUsed> requests, Caller caller);
     }
 }

@@ -1,108 +1,52 @@
 package io.actd.api.call;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DiscardUnknownFieldsParser;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.api.metrics.ApiMetrics;
+import io.actd.protocol.api.WatchResponse;
+import io.grpc.Context;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.grpc.ServiceDescription;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods by name, made from the generated service descriptors.
+ * The RPCs of the services by name, for gRPC and for the JSON gateway. pekko-grpc's interfaces have no parameter for the caller, so
+ * a method finds its call in gRPC's {@link Context}: see {@link Call#current} and {@link StreamCall#current}.
  *
  * <p>Fill it, then read it from any number of threads.
  */
 public final class MethodTable {
     private final ApiMetrics metrics;
-    private final Map<String, MethodDescriptor> missing = new HashMap<>();
     private final Map<String, Map<String, Method>> services = new HashMap<>();
+    private final List<ServiceDescription> descriptions = new ArrayList<>();
 
-    public MethodTable(List<ServiceDescriptor> services, ApiMetrics metrics) {
+    public MethodTable(ApiMetrics metrics) {
         this.metrics = metrics;
-        for (var service : services) service.getMethods().forEach(method -> missing.put(method.getFullName(), method));
     }
 
-    /** @throws IllegalStateException if a method of the services has no handler */
-    public void requireComplete() {
-        if (!missing.isEmpty()) throw new IllegalStateException("no handler for " + missing.keySet());
-    }
-
-    /** A method no learner serves. */
-    public <Q extends Message> void unary(
-            String service, String method, Parser<Q> requests, Permission permission, Method.UnaryBody<Q> body) {
-        unary(service, method, requests, permission, false, body);
-    }
-
-    /** @param byLearners learners serve it too, or the method decides (spec M-14) */
-    public <Q extends Message> void unary(
-            String service,
-            String method,
-            Parser<Q> requests,
-            Permission permission,
-            boolean byLearners,
-            Method.UnaryBody<Q> body) {
-        var known = known(service, method, requests);
-        put(new Method.Unary<>(known, permission, byLearners, counters(known), knownFields(requests), body));
-    }
-
-    /** A method with many answers to one request. No learner serves it. */
-    public <Q extends Message, R extends Message> void answers(
-            String service, String method, Parser<Q> requests, Permission permission, Method.LongBody<Q, R> body) {
-        answers(service, method, requests, permission, false, body);
-    }
-
-    /** @param byLearners learners serve it too (spec M-14) */
-    public <Q extends Message, R extends Message> void answers(
-            String service,
-            String method,
-            Parser<Q> requests,
-            Permission permission,
-            boolean byLearners,
-            Method.LongBody<Q, R> body) {
-        // Lazy, because a failed source would fail at once, before its turn.
-        var missing = Source.lazySource(
-                () -> Source.<Q>failed(new RpcFailure(GrpcStatus.internal("grpc: received no request message"))));
-        stream(service, method, requests, permission, byLearners, (in, caller) -> in.orElse(missing)
-                .take(1)
-                .flatMapConcat(request -> body.serve(request, caller)));
-    }
-
-    /** A method that answers a stream of requests with a stream. No learner serves it. */
-    public <Q extends Message, R extends Message> void stream(
-            String service, String method, Parser<Q> requests, Permission permission, Method.StreamBody<Q, R> body) {
-        stream(service, method, requests, permission, false, body);
-    }
-
-    /** @param byLearners learners serve it too (spec M-14) */
-    public <Q extends Message, R extends Message> void stream(
-            String service,
-            String method,
-            Parser<Q> requests,
-            Permission permission,
-            boolean byLearners,
-            Method.StreamBody<Q, R> body) {
-        var known = known(service, method, requests);
-        Method.StreamBody<Q, StreamResponse> whole =
-                (in, caller) -> body.serve(in, caller).map(StreamResponse.Whole::new);
-        put(new Method.Streaming<>(
-                known, permission, byLearners, counters(known), knownFields(requests), false, whole));
-    }
-
-    /** As {@link #stream}, for a method whose responses may be sent in parts. No learner serves it. */
-    public <Q extends Message> void streamInParts(
-            String service,
-            String method,
-            Parser<Q> requests,
-            Permission permission,
-            Method.StreamBody<Q, StreamResponse> body) {
-        var known = known(service, method, requests);
-        put(new Method.Streaming<>(known, permission, false, counters(known), knownFields(requests), true, body));
+    /**
+     * @param description of the generated interface that {@code service} implements
+     * @throws IllegalArgumentException if a method of the service has no {@link Requires}
+     */
+    public void add(ServiceDescription description, Object service) {
+        var name = description.name();
+        var descriptor = description.descriptor().findServiceByName(name.substring(name.lastIndexOf('.') + 1));
+        var methods = new HashMap<String, Method>();
+        for (var method : descriptor.getMethods()) methods.put(method.getName(), bind(method, service));
+        services.put(name, methods);
+        descriptions.add(description);
     }
 
     /** The methods of a service by name, null if there is no such service. */
@@ -110,22 +54,39 @@ public final class MethodTable {
         return services.get(name);
     }
 
-    private MethodDescriptor known(String service, String method, Parser<?> requests) {
-        var known = missing.remove(service + "." + method);
-        if (known == null) throw new IllegalArgumentException("no method " + service + "/" + method);
-        requireInput(known, requests);
-        return known;
+    public List<ServiceDescription> descriptions() {
+        return List.copyOf(descriptions);
     }
 
-    /** Parsed unknown fields take many times their encoded size, and would be replicated and stored with a permission. */
-    private static <Q extends Message> Parser<Q> knownFields(Parser<Q> requests) {
-        return DiscardUnknownFieldsParser.wrap(requests);
+    private Method bind(MethodDescriptor descriptor, Object service) {
+        var target = new Target(
+                service,
+                Stream.of(service.getClass().getMethods())
+                        .filter(method -> method.getName().equalsIgnoreCase(descriptor.getName())
+                                && method.isAnnotationPresent(Requires.class))
+                        .findAny()
+                        .orElseThrow(
+                                () -> new IllegalArgumentException(descriptor.getFullName() + " needs @Requires")));
+        var requires = target.method().getAnnotation(Requires.class);
+        if (!descriptor.isServerStreaming())
+            return new Method.Unary<>(descriptor, requires, counters(descriptor), target.parser(), target::unary);
+        // The events of one revision must be in one response, however large that gets.
+        boolean inParts = descriptor.getOutputType().equals(WatchResponse.getDescriptor());
+        return new Method.Streaming<>(
+                descriptor, requires, counters(descriptor), target.parser(), inParts, (requests, caller) -> {
+                    var call = new StreamCall(caller);
+                    var responses = descriptor.isClientStreaming()
+                            ? target.stream(requests, call)
+                            : first(requests).flatMapConcat(request -> target.stream(request, call));
+                    return responses.map(inParts ? call::resolve : StreamResponse.Whole::new);
+                });
     }
 
-    private void put(Method method) {
-        var descriptor = method.descriptor();
-        services.computeIfAbsent(descriptor.getService().getFullName(), any -> new HashMap<>())
-                .put(descriptor.getName(), method);
+    private static Source<Message, NotUsed> first(Source<Message, NotUsed> requests) {
+        // Lazy, because a failed source would fail at once, before its turn.
+        var missing = Source.lazySource(
+                () -> Source.<Message>failed(new RpcFailure(GrpcStatus.internal("grpc: received no request message"))));
+        return requests.orElse(missing).take(1);
     }
 
     private ApiMetrics.Rpc counters(MethodDescriptor method) {
@@ -135,14 +96,39 @@ public final class MethodTable {
         return metrics.rpc(method.getService().getFullName(), method.getName(), kind);
     }
 
-    private static void requireInput(MethodDescriptor method, Parser<?> parser) {
-        try {
-            var given = ((Message) parser.parseFrom(new byte[0])).getDescriptorForType();
-            if (!given.equals(method.getInputType())) {
-                throw new IllegalArgumentException(method.getFullName() + " does not take " + given.getFullName());
+    /** A method of a generated interface, and its implementation. */
+    @SuppressWarnings("unchecked") // the interface is generated from the descriptor
+    private record Target(Object service, java.lang.reflect.Method method) {
+        /** Parsed unknown fields take many times their encoded size, and would be replicated and stored with a permission. */
+        Parser<Message> parser() {
+            var parameter = method.getGenericParameterTypes()[0];
+            var type = parameter instanceof ParameterizedType source ? source.getActualTypeArguments()[0] : parameter;
+            try {
+                return DiscardUnknownFieldsParser.wrap(
+                        (Parser<Message>) ((Class<?>) type).getMethod("parser").invoke(null));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException(type + " is not a generated message", e);
             }
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("not a parser", e);
+        }
+
+        CompletionStage<Message> unary(Message request, Call call) {
+            return (CompletionStage<Message>) invoke(Context.ROOT.withValue(Call.KEY, call), request);
+        }
+
+        Source<Message, NotUsed> stream(Object argument, StreamCall call) {
+            return (Source<Message, NotUsed>) invoke(Context.ROOT.withValue(StreamCall.KEY, call), argument);
+        }
+
+        private Object invoke(Context context, Object argument) {
+            var previous = context.attach();
+            try {
+                return method.invoke(service, argument);
+            } catch (InvocationTargetException | IllegalAccessException e) {
+                if (e.getCause() != null) Throwables.throwIfUnchecked(e.getCause());
+                throw new IllegalStateException(e);
+            } finally {
+                context.detach(previous);
+            }
         }
     }
 }

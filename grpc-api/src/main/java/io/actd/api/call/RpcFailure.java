@@ -6,6 +6,7 @@ import io.actd.protocol.Refusal;
 import io.actd.protocol.RequestException;
 import java.io.Serial;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,11 @@ public final class RpcFailure extends RuntimeException {
 
     public RpcFailure(Refusal refusal) {
         this(GrpcStatus.of(refusal));
+    }
+
+    /** Throws the error, if there is one. */
+    public static void check(@Nullable Refusal refusal) {
+        if (refusal != null) throw new RpcFailure(refusal);
     }
 
     /** The status that a client gets for a failure. If the failure is unexpected, the log gets its cause. */

@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -31,7 +30,7 @@ public final class WaitingAnswer implements Iterator<ByteString> {
         }
     }
 
-    /** Of a {@link #whole} response: frees its memory. The connection runs it when it has sent, dropped or counted the bytes. */
+    /** Of a strict response: frees its memory. The connection runs it when it has sent, dropped or counted the bytes. */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
 
     private final ByteString first;
@@ -64,13 +63,16 @@ public final class WaitingAnswer implements Iterator<ByteString> {
                 .mapError(BackpressureTimeoutException.class, e -> new RpcFailure(Refusal.DEADLINE_EXCEEDED));
     }
 
-    /**
-     * As {@link #of}, but needs no stream. Only a connection of HTTP/2 can send it.
-     *
-     * @param response has these bytes as its body
-     */
-    public static HttpResponse whole(HttpResponse response, byte[] bytes, Memory.Share replies) {
-        return response.addAttribute(RELEASE, hold(bytes, bytes.length, replies)::clean);
+    /** Holds memory for a strict response, and returns the value of its {@link #RELEASE} attribute. Throws {@link NoRoom}. */
+    public static Runnable hold(int bytes, Memory.Share replies) {
+        return new Runnable() {
+            private final Cleaner.Cleanable held = hold(this, bytes, replies);
+
+            @Override
+            public void run() {
+                held.clean();
+            }
+        };
     }
 
     private static Cleaner.Cleanable hold(Object owner, long bytes, Memory.Share replies) {

@@ -5,10 +5,11 @@ import static io.actd.api.call.Permission.CHECKED_LATER;
 import com.google.protobuf.ByteString;
 import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamCall;
 import io.actd.api.limit.OpenCallBudget;
-import io.actd.api.stream.WatchCalls;
+import io.actd.api.stream.WatchService;
 import io.actd.mvcc.KeyRange;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeResponse;
@@ -18,6 +19,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.election.CampaignRequest;
 import io.actd.protocol.election.CampaignResponse;
+import io.actd.protocol.election.Election;
 import io.actd.protocol.election.LeaderKey;
 import io.actd.protocol.election.LeaderRequest;
 import io.actd.protocol.election.LeaderResponse;
@@ -27,36 +29,31 @@ import io.actd.protocol.election.ResignRequest;
 import io.actd.protocol.election.ResignResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code v3electionpb.Election} (spec locks.md). */
-public final class ElectionService {
+public final class ElectionService implements Election {
     static final String NOT_LEADER = "election: not leader";
 
-    private static final String SERVICE = "v3electionpb.Election";
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
     private final Lines lines;
-    private final WatchCalls watches;
+    private final WatchService watches;
 
-    public ElectionService(Lines lines, WatchCalls watches) {
+    public ElectionService(Lines lines, WatchService watches) {
         this.lines = lines;
         this.watches = watches;
     }
 
-    public void into(MethodTable table) {
-        table.unary(SERVICE, "Campaign", CampaignRequest.parser(), CHECKED_LATER, this::campaign);
-        table.unary(SERVICE, "Proclaim", ProclaimRequest.parser(), CHECKED_LATER, this::proclaim);
-        table.unary(SERVICE, "Leader", LeaderRequest.parser(), CHECKED_LATER, this::leader);
-        table.answers(SERVICE, "Observe", LeaderRequest.parser(), CHECKED_LATER, this::observe);
-        table.unary(SERVICE, "Resign", ResignRequest.parser(), CHECKED_LATER, this::resign);
-    }
-
-    private void campaign(CampaignRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<CampaignResponse> campaign(CampaignRequest request) {
+        var call = Call.current();
         var turn = Turn.await(lines, request.getName(), request.getLease(), request.getValue(), call);
-        Lines.answer(call, turn.thenApply(won -> {
+        return turn.thenApply(won -> {
             var place = won.place();
             var leader = LeaderKey.newBuilder()
                     .setName(request.getName())
@@ -67,36 +64,37 @@ public final class ElectionService {
                     .setHeader(place.header())
                     .setLeader(leader)
                     .build();
-        }));
+        });
     }
 
     /** Spec EL-4. */
-    private void proclaim(ProclaimRequest request, Call call) {
-        if (!request.hasLeader()) {
-            call.broken(Lines.failure(NO_LEADER_KEY));
-            return;
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
+        var call = Call.current();
+        if (!request.hasLeader()) throw Lines.failure(NO_LEADER_KEY);
         var leader = request.getLeader();
-        Lines.answer(
-                call,
-                lines.lease(leader.getLease(), call.caller())
-                        .thenCompose(lease -> lines.txn(
-                                Lines.ifCreatedAt(leader.getRev(), leader.getKey())
-                                        .addSuccess(Lines.put(leader.getKey(), request.getValue(), lease)),
-                                call.caller()))
-                        .thenApply(response -> {
-                            if (!response.getSucceeded()) throw Lines.failure(NOT_LEADER);
-                            return ProclaimResponse.newBuilder()
-                                    .setHeader(response.getHeader())
-                                    .build();
-                        }));
+        return lines.lease(leader.getLease(), call.caller())
+                .thenCompose(lease -> lines.txn(
+                        Lines.ifCreatedAt(leader.getRev(), leader.getKey())
+                                .addSuccess(Lines.put(leader.getKey(), request.getValue(), lease)),
+                        call.caller()))
+                .thenApply(response -> {
+                    if (!response.getSucceeded()) throw Lines.failure(NOT_LEADER);
+                    return ProclaimResponse.newBuilder()
+                            .setHeader(response.getHeader())
+                            .build();
+                });
     }
 
-    private void leader(LeaderRequest request, Call call) {
-        Lines.answer(call, lines.first(request.getName(), call.caller()).thenApply(first -> {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
+        var call = Call.current();
+        return lines.first(request.getName(), call.caller()).thenApply(first -> {
             if (first.getKvsCount() == 0) throw Lines.failure("election: no leader");
             return response(first.getHeader(), first.getKvs(0));
-        }));
+        });
     }
 
     private static LeaderResponse response(ResponseHeader header, KeyValue kv) {
@@ -104,21 +102,24 @@ public final class ElectionService {
     }
 
     /** Spec EL-7. */
-    private void resign(ResignRequest request, Call call) {
-        if (!request.hasLeader()) {
-            call.broken(Lines.failure(NO_LEADER_KEY));
-            return;
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<ResignResponse> resign(ResignRequest request) {
+        var call = Call.current();
+        if (!request.hasLeader()) throw Lines.failure(NO_LEADER_KEY);
         var leader = request.getLeader();
         var txn = Lines.ifCreatedAt(leader.getRev(), leader.getKey()).addSuccess(Lines.delete(leader.getKey()));
-        Lines.answer(call, lines.txn(txn, call.caller()).thenApply(response -> ResignResponse.newBuilder()
+        return lines.txn(txn, call.caller()).thenApply(response -> ResignResponse.newBuilder()
                 .setHeader(response.getHeader())
-                .build()));
+                .build());
     }
 
     /** Reports one leader after the other (spec EL-6). */
-    private Source<LeaderResponse, NotUsed> observe(LeaderRequest request, Caller caller) {
-        var observer = new Observer(request.getName(), caller, lines.budget().open(caller.address()));
+    @Override
+    @Requires(CHECKED_LATER)
+    public Source<LeaderResponse, NotUsed> observe(LeaderRequest request) {
+        var caller = StreamCall.current().caller();
+        var observer = new Observer(request.getName(), caller, lines.budget().open(caller));
         observer.hold(0);
         return Source.repeat(observer.name())
                 .flatMapConcat(name -> Source.completionStageSource(

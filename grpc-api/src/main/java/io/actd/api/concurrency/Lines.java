@@ -3,7 +3,6 @@ package io.actd.api.concurrency;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.api.auth.Access;
-import io.actd.api.call.Call;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
@@ -104,13 +103,6 @@ public final class Lines {
 
     static RpcFailure failure(String text) {
         return new RpcFailure(new GrpcStatus(GrpcStatus.UNKNOWN, text));
-    }
-
-    static void answer(Call call, CompletionStage<? extends Message> response) {
-        response.whenComplete((message, failure) -> {
-            if (failure == null) call.ok(message);
-            else call.broken(failure);
-        });
     }
 
     /** The given lease, or a new lease if it is 0. */

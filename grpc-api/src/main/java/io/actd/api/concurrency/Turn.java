@@ -71,7 +71,7 @@ final class Turn {
         this.name = name;
         this.valueBytes = valueBytes;
         this.call = call;
-        this.memory = lines.budget().open(call.caller().address());
+        this.memory = lines.budget().open(call.caller());
     }
 
     /**

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param gateway serve the API as JSON, too (spec wire.md §8)
  * @param login how clients authenticate
  * @param audit which calls the audit log records; null: none
- * @param reflection serve {@code grpc.reflection.v1alpha}; etcd does not (spec MD-6)
  */
 public record ApiConfig(
         String serverVersion,
@@ -41,8 +40,7 @@ public record ApiConfig(
         boolean learnerReads,
         boolean gateway,
         LoginConfig login,
-        @Nullable AuditConfig audit,
-        boolean reflection) {
+        @Nullable AuditConfig audit) {
     /** Most calls open at once on one connection. */
     public static final int MAX_STREAMS = 16_384;
 
@@ -74,8 +72,7 @@ public record ApiConfig(
                 false,
                 true,
                 LoginConfig.DEFAULTS,
-                null,
-                false);
+                null);
     }
 
     /** The same with other logins and another audit log. */
@@ -95,8 +92,7 @@ public record ApiConfig(
                 learnerReads,
                 gateway,
                 logins,
-                otherAudit,
-                reflection);
+                otherAudit);
     }
 
     /** Largest message taken from a client. */

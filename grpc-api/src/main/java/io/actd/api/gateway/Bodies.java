@@ -2,6 +2,7 @@ package io.actd.api.gateway;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
 import io.actd.environment.Memory;
@@ -13,8 +14,11 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.JsonFraming;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -23,10 +27,10 @@ import org.apache.pekko.util.ByteString;
  * Reads messages from the bodies of requests, up to a length. Fails with {@link RpcFailure}.
  *
  * @param maxBytes largest message taken, as gRPC counts it
- * @param held memory for bodies that come in pieces
+ * @param memory counts bodies that come in pieces
  * @param patience how long all pieces may take to come
  */
-record Bodies(int maxBytes, Memory.Share held, Duration patience, Materializer materializer) {
+record Bodies(int maxBytes, Memory memory, Duration patience, Materializer materializer) {
     /** What a client sends wrongly is no error of this server. */
     private static final Attributes NO_LOG =
             Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
@@ -38,12 +42,12 @@ record Bodies(int maxBytes, Memory.Share held, Duration patience, Materializer m
         return (int) Math.min(Integer.MAX_VALUE, (long) JSON_OVERHEAD * maxBytes);
     }
 
-    CompletionStage<ByteString> whole(HttpRequest request) {
+    CompletionStage<ByteString> whole(HttpRequest request, Caller caller) {
         if (request.entity() instanceof HttpEntity.Strict strict
                 && strict.getData().length() <= maxJsonBytes()) {
             return CompletableFuture.completedFuture(strict.getData());
         }
-        var whole = new Whole(maxJsonBytes(), held);
+        var whole = new Whole(maxJsonBytes(), caller.memory(Memory.Holder.REQUESTS, memory));
         return request.entity()
                 .getDataBytes()
                 .completionTimeout(patience)
@@ -111,12 +115,49 @@ record Bodies(int maxBytes, Memory.Share held, Duration patience, Materializer m
         return message;
     }
 
-    /** The messages of a body, value by value. A value that can not be read ends them without an error (spec wire.md §8.3). */
-    <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser) {
-        return body.mapMaterializedValue(none -> NotUsed.getInstance())
+    /**
+     * The messages of a body, value by value. A value that can not be read ends them without an error (spec wire.md §8.3). They fail if
+     * there is no memory for an incomplete value.
+     */
+    <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
+        var buffered =
+                new Buffered(caller.memory(Memory.Holder.REQUESTS, memory).reserve());
+        return body.map(buffered::add)
                 .via(JsonFraming.objectScanner(maxJsonBytes()))
-                .map(json -> message(json, parser))
+                .map(json -> message(buffered.remove(json), parser))
+                .watchTermination((unused, ended) -> {
+                    ended.whenCompleteAsync((done, failure) -> buffered.memory.close(), Runnable::run);
+                    return NotUsed.getInstance();
+                })
                 .addAttributes(NO_LOG)
-                .recoverWithRetries(1, Throwable.class, Source::empty);
+                .recoverWithRetries(
+                        1,
+                        new PFBuilder<Throwable, Graph<SourceShape<Q>, NotUsed>>()
+                                .match(Throwable.class, failure -> !buffered.rejected, failure -> Source.empty())
+                                .build());
+    }
+
+    /** Counts the bytes in the buffer of a JSON scanner. */
+    private static final class Buffered {
+        private final Memory.Reservation memory;
+        private int lastChunkBytes;
+        private boolean rejected;
+
+        private Buffered(Memory.Reservation memory) {
+            this.memory = memory;
+        }
+
+        private ByteString add(ByteString chunk) {
+            lastChunkBytes = chunk.length();
+            rejected = !memory.tryResize(memory.bytes() + lastChunkBytes);
+            if (rejected) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+            return chunk;
+        }
+
+        /** The scanner takes a chunk only when it has no complete value, so what follows a value is part of the last chunk. */
+        private ByteString remove(ByteString value) {
+            memory.tryResize(Math.clamp(memory.bytes() - value.length(), 0, lastChunkBytes));
+            return value;
+        }
     }
 }

@@ -10,8 +10,8 @@ import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.call.StreamedResponse;
-import io.actd.api.limit.WaitingCalls;
 import io.actd.environment.Memory;
+import io.actd.protocol.Refusal;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public final class Gateway {
     private final Map<String, Method> routes = new HashMap<>();
     private final CallChain chain;
     private final Materializer materializer;
-    private final Memory.Share replies;
+    private final Memory memory;
     private final Bodies bodies;
     private final JsonStreams streams;
 
@@ -55,8 +55,7 @@ public final class Gateway {
             int maxBytes,
             ActorSystem<?> system,
             Memory memory,
-            Duration patience,
-            WaitingCalls waiting) {
+            Duration patience) {
         Routes.BY_PATH.forEach((path, name) -> {
             var names = name.split("/");
             var service = Objects.requireNonNull(methods.service(names[0]), name);
@@ -64,9 +63,9 @@ public final class Gateway {
         });
         this.chain = chain;
         this.materializer = SystemMaterializer.get(system).materializer();
-        this.replies = memory.of(Memory.Holder.REPLIES);
-        this.bodies = new Bodies(maxBytes, memory.of(Memory.Holder.REQUESTS), patience, materializer);
-        this.streams = new JsonStreams(chain, bodies, waiting);
+        this.memory = memory;
+        this.bodies = new Bodies(maxBytes, memory, patience, materializer);
+        this.streams = new JsonStreams(chain, bodies);
     }
 
     /** The OpenAPI document of the methods served here. */
@@ -121,10 +120,9 @@ public final class Gateway {
             Method.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
         var answer = new JsonAnswer(
                 headers.trailers(),
-                replies,
-                (response, to) -> sendLong(request, response, to),
-                left -> streams.waiting().whenLeft(headers.caller().address(), left));
-        bodies.whole(request).whenComplete((body, failure) -> {
+                headers.caller().memory(Memory.Holder.REPLIES, memory),
+                (response, to) -> sendLong(request, response, to));
+        bodies.whole(request, headers.caller()).whenComplete((body, failure) -> {
             if (failure == null) serve(method, body, headers.caller(), answer);
             else answer.failed(RpcFailure.of(failure).status());
         });
@@ -135,7 +133,8 @@ public final class Gateway {
         try {
             var call = chain.serve(method, bodies.message(body, method.requests()), caller, answer);
             if (caller.deadlineNanos() == 0 || answer.isDone()) return;
-            var timer = materializer.scheduleOnce(DurationConverters.toScala(caller.patience()), call::expire);
+            var timer = materializer.scheduleOnce(
+                    DurationConverters.toScala(caller.patience()), () -> call.abort(Refusal.DEADLINE_EXCEEDED));
             answer.whenComplete((response, none) -> timer.cancel());
         } catch (RuntimeException | StackOverflowError e) {
             answer.failed(RpcFailure.of(e).status());

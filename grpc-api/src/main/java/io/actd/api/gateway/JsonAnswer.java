@@ -8,7 +8,6 @@ import io.actd.api.call.StreamedResponse;
 import io.actd.api.call.WaitingAnswer;
 import io.actd.environment.Memory;
 import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The answer of a unary call as JSON: the very future that the connection waits for. */
@@ -16,20 +15,13 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
     private final boolean trailers;
     private final Memory.Share replies;
     private final BiConsumer<StreamedResponse, JsonAnswer> streams;
-    private final UnaryOperator<Runnable> whenLeft;
 
     /**
      * @param trailers the client takes headers behind the answer, too
      * @param replies what answers may hold
      * @param streams completes the answer with a streamed response
-     * @param whenLeft as {@link io.actd.api.limit.WaitingCalls#whenLeft}, because a connection of HTTP/1 abandons no response
      */
-    JsonAnswer(
-            boolean trailers,
-            Memory.Share replies,
-            BiConsumer<StreamedResponse, JsonAnswer> streams,
-            UnaryOperator<Runnable> whenLeft) {
-        this.whenLeft = whenLeft;
+    JsonAnswer(boolean trailers, Memory.Share replies, BiConsumer<StreamedResponse, JsonAnswer> streams) {
         this.trailers = trailers;
         this.replies = replies;
         this.streams = streams;
@@ -50,12 +42,6 @@ final class JsonAnswer extends Pending<HttpResponse> implements Answer {
         if (isDone()) return false;
         streams.accept(response, this);
         return true;
-    }
-
-    @Override
-    public void whenAbandoned(Runnable action) {
-        super.whenAbandoned(action);
-        thenRun(whenLeft.apply(this::abandon));
     }
 
     @Override

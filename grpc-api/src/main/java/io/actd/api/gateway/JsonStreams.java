@@ -4,16 +4,14 @@ import com.google.protobuf.Message;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
 import io.actd.api.call.Method;
+import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.call.StreamResponse;
-import io.actd.api.limit.WaitingCalls;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddresses;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.pf.PFBuilder;
@@ -24,17 +22,17 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
-record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
+record JsonStreams(CallChain chain, Bodies bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
             Method.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
-            // Over HTTP/1 pekko-http ends a connection whose request is answered before its end.
+            // Clients of HTTP/1 read no response before they have sent their whole request.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
                     ? request.entity().getDataBytes()
-                    : Source.completionStage(bodies.whole(request));
-            return lines(method, bodies.messages(body, method.requests()), request, headers);
+                    : Source.completionStage(bodies.whole(request, headers.caller()));
+            return lines(method, bodies.messages(body, method.requests(), headers.caller()), request, headers);
         }
-        return bodies.whole(request)
+        return bodies.whole(request, headers.caller())
                 .thenCompose(
                         body -> lines(method, Source.single(bodies.message(body, method.requests())), request, headers))
                 .exceptionally(
@@ -83,15 +81,14 @@ record JsonStreams(CallChain chain, Bodies bodies, WaitingCalls waiting) {
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(bodies.materializer());
-        var client = request.getAttribute(AttributeKeys.remoteAddress).orElse(RemoteAddresses.UNKNOWN);
-        var settled = waiting.whenLeft(client, running.first()::shutdown);
-        return running.second().whenComplete((begun, failure) -> settled.run());
+        request.getAttribute(Pending.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
+        return running.second();
     }
 
     /** The answers to a web socket, each in a message of its own. */
     <Q extends Message> Source<TextMessage, NotUsed> answers(
             Method.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
-        var messages = bodies.messages(frames, method.requests());
+        var messages = bodies.messages(frames, method.requests(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
         return results(method, wanted, caller)
                 .map(JsonStreams::text)

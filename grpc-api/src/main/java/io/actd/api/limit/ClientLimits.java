@@ -1,10 +1,14 @@
 package io.actd.api.limit;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.actd.api.metrics.ApiMetrics;
 import io.actd.api.metrics.Limit;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
@@ -21,6 +25,7 @@ public final class ClientLimits {
 
     private final ConcurrentMap<InetAddress, Integer> connections = new ConcurrentHashMap<>();
     private final Map<Limit, Logged> logged = new ConcurrentHashMap<>();
+    private final RateLimiter handshakeLines = RateLimiter.create(10);
     private final int mostConnections;
     private final ApiMetrics metrics;
 
@@ -41,6 +46,19 @@ public final class ClientLimits {
 
     public void left(InetSocketAddress client) {
         connections.computeIfPresent(client.getAddress(), (address, open) -> open == 1 ? null : open - 1);
+    }
+
+    /** Logs a failed TLS handshake, but at most ten in a second. */
+    public void handshakeFailed(SocketAddress client, Throwable cause) {
+        // Netty's message for plaintext has all bytes received, which may include a password.
+        var reason = cause instanceof NotSslRecordException
+                ? "first record does not look like a TLS handshake"
+                : Objects.toString(cause.getMessage(), "EOF");
+        if (!handshakeLines.tryAcquire()) return;
+        log.atWarn()
+                .addKeyValue("remote-addr", client)
+                .addKeyValue("error", reason)
+                .log("rejected connection on client endpoint");
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.actd.api.limit;
 
+import io.actd.api.call.Caller;
 import io.actd.api.metrics.Limit;
 import io.actd.environment.Memory;
 import java.util.HashMap;
@@ -19,8 +20,8 @@ public final class OpenCallBudget {
     private final Memory.Share total;
     private final ClientLimits limits;
     // Guarded by this.
-    private final Map<RemoteAddress, Long> bytesByConnection = new HashMap<>();
-    private final Set<RemoteAddress> withKeepAlive = new HashSet<>();
+    private final Map<Object, Long> bytesByConnection = new HashMap<>();
+    private final Set<Object> withKeepAlive = new HashSet<>();
 
     public OpenCallBudget(Memory.Share total, ClientLimits limits) {
         this.total = total;
@@ -28,34 +29,36 @@ public final class OpenCallBudget {
     }
 
     /** An empty reservation for a call of this connection. The caller must close it. */
-    public Reservation open(RemoteAddress connection) {
-        return new Reservation(connection, false);
+    public Reservation open(Caller caller) {
+        return new Reservation(caller, false);
     }
 
     /**
      * As {@link #open}, for a LeaseKeepAlive stream. One such stream of each connection is free, so that other clients' waiters
      * cannot make a lease expire.
      */
-    public synchronized Reservation openKeepAlive(RemoteAddress connection) {
-        return new Reservation(connection, withKeepAlive.add(connection));
+    public synchronized Reservation openKeepAlive(Caller caller) {
+        return new Reservation(caller, withKeepAlive.add(caller.connection()));
     }
 
     /** The bytes that one call holds. */
     public final class Reservation {
-        private final RemoteAddress connection;
+        private final Object connection;
+        private final RemoteAddress address;
         private final boolean free;
         private long bytes;
         private boolean closed;
 
-        private Reservation(RemoteAddress connection, boolean free) {
-            this.connection = connection;
+        private Reservation(Caller caller, boolean free) {
+            this.connection = caller.connection();
+            this.address = caller.address();
             this.free = free;
         }
 
         /** Grows to at least this many bytes. False if a limit forbids that; the case is then counted and logged. */
         public boolean growTo(long wantedBytes) {
             if (tryGrowTo(wantedBytes)) return true;
-            limits.met(Limit.OPEN_CALLS, connection);
+            limits.met(Limit.OPEN_CALLS, address);
             return false;
         }
 

@@ -3,6 +3,8 @@ package io.actd.api.rpc;
 import io.actd.api.call.RpcFailure;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -10,6 +12,7 @@ import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +34,17 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
     private final int maxBytes;
     private final long maxMessages;
     private final Memory.Share bodies;
+    private final Duration timeout;
 
     /**
      * @param encoding {@code identity} or {@code gzip}
      * @param maxBytes largest message, as sent and inflated
      * @param maxMessages 1 for a unary call
      * @param bodies what requests may hold that have not come whole
+     * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a {@link TimeoutException}
      */
-    public FrameGate(String encoding, int maxBytes, long maxMessages, Memory.Share bodies) {
+    public FrameGate(String encoding, int maxBytes, long maxMessages, Memory.Share bodies, Duration timeout) {
+        this.timeout = timeout;
         this.bodies = bodies;
         this.encoding = encoding;
         this.maxBytes = maxBytes;
@@ -55,15 +61,20 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic {
+    private final class Logic extends TimerGraphStageLogic {
         private static final int UNKNOWN = -1;
+        private static final String TIMER = "timeout";
 
         private ByteString pending = ByteString.emptyByteString();
         private int length = UNKNOWN; // of the frame at the head of pending, once its prefix is here
         private long messages;
         private boolean refused;
         private long discarded;
-        private long held;
+
+        /** A unary request is kept until the client has said that there is no more. */
+        private long deliveredBytes;
+
+        private final Memory.Reservation held = bodies.reserve();
 
         Logic() {
             super(shape);
@@ -100,11 +111,6 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
                 else pull(in);
                 return;
             }
-            if (!bodies.tryTake(bytes.length())) {
-                refuse(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
-                return;
-            }
-            held += bytes.length();
             pending = pending.concat(bytes);
             advance();
         }
@@ -112,8 +118,11 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         private void advance() {
             try {
                 var frame = nextFrame();
+                // A message that arrives in one piece needs no memory here, so other clients cannot make it fail.
+                if (!held.tryResize(pending.length() + (maxMessages == 1 ? deliveredBytes : 0)))
+                    throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
                 if (frame != null) push(out, frame);
-                else if (!isClosed(in)) pull(in);
+                else if (!isClosed(in)) awaitMore();
                 else if (pending.isEmpty()) completeStage();
                 else throw Frames.truncated();
             } catch (RpcFailure failure) {
@@ -121,38 +130,42 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
             }
         }
 
+        private void awaitMore() {
+            if ((maxMessages == 1 || !pending.isEmpty()) && !isTimerActive(TIMER)) scheduleOnce(TIMER, timeout);
+            pull(in);
+        }
+
+        @Override
+        public void onTimer(Object key) {
+            if (!refused) refuse(new TimeoutException());
+        }
+
         private @Nullable ByteString nextFrame() {
             if (messages == maxMessages && !pending.isEmpty()) throw Frames.tooManyMessages();
             if (length == UNKNOWN) {
                 if (pending.length() < Frames.PREFIX_BYTES) return null;
-                var prefix = pending.take(Frames.PREFIX_BYTES).toArrayUnsafe();
-                length = (int) Frames.checkedLength(prefix, 0, maxBytes);
+                length = (int) Frames.checkedLength(pending, maxBytes);
             }
             int frameBytes = Frames.PREFIX_BYTES + length;
             if (pending.length() < frameBytes) return null;
             byte[] bytes = pending.take(frameBytes).toArrayUnsafe();
             pending = pending.drop(frameBytes);
+            // A short rest must not keep the array of a long message alive.
+            if (pending.length() < frameBytes) pending = pending.compact();
             length = UNKNOWN;
             messages++;
-            if (maxMessages > 1) free(frameBytes); // else it is kept until the client has said that there is no more
-            if (!Frames.isCompressed(bytes[0], encoding)) return ByteString.fromArrayUnsafe(bytes);
-            byte[] plain = Frames.gunzip(bytes, Frames.PREFIX_BYTES, bytes.length - Frames.PREFIX_BYTES, maxBytes);
-            byte[] frame = Frames.prefixed(plain.length);
-            System.arraycopy(plain, 0, frame, Frames.PREFIX_BYTES, plain.length);
-            return ByteString.fromArrayUnsafe(frame);
-        }
-
-        private void free(long bytes) {
-            bodies.free(bytes);
-            held -= bytes;
+            if (maxMessages > 1) cancelTimer(TIMER);
+            var frame = Frames.uncompressed(ByteString.fromArrayUnsafe(bytes), encoding, maxBytes);
+            deliveredBytes = frame.length();
+            return frame;
         }
 
         @Override
         public void postStop() {
-            free(held);
+            held.close();
         }
 
-        private void refuse(RpcFailure failure) {
+        private void refuse(Exception failure) {
             fail(out, failure);
             discardRest();
         }
@@ -160,7 +173,7 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         private void discardRest() {
             refused = true;
             pending = ByteString.emptyByteString();
-            free(held);
+            held.close();
             if (isClosed(in)) completeStage();
             else if (!hasBeenPulled(in)) pull(in);
         }

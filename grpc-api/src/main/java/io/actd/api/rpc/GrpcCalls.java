@@ -1,16 +1,13 @@
 package io.actd.api.rpc;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
-import io.actd.api.call.Answer;
 import io.actd.api.call.CallChain;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
-import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
-import io.actd.api.call.StreamedResponse;
-import io.actd.api.call.WaitingAnswer;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.metrics.Limit;
 import io.actd.environment.Memory;
@@ -19,39 +16,45 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.grpc.GrpcServiceException;
+import org.apache.pekko.grpc.javadsl.ServerReflection;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.Uri;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads gRPC requests and hands them to the {@link CallChain}.
- *
- * <p>Nearly every unary request comes whole and is {@code Strict}: it is parsed and answered without a
- * stream, a timer or a hand-off of our own. A body in pieces is collected first, up to the limit.
+ * Finds the method of a gRPC request, enforces the limits on its messages, and passes them to the {@link CallChain}. A single request message
+ * is collected first; it nearly always arrives complete, and then needs no stream.
  */
 public final class GrpcCalls {
+    private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
+
     private final MethodTable methods;
     private final CallChain chain;
     private final int maxBytes;
     private final Materializer materializer;
-    private final Memory.Share replies;
-    private final Memory.Share bodies;
+    private final Memory memory;
     private final ClientLimits limits;
     private final Duration patience;
-    private final @Nullable Reflection reflection;
+    private final Marshalling marshalling;
+
+    /** Created on first use, because it loads many classes. */
+    private final Supplier<Function<org.apache.pekko.http.javadsl.model.HttpRequest, CompletionStage<HttpResponse>>>
+            reflection;
 
     /**
      * @param maxBytes largest message taken
      * @param memory what requests and answers may hold
-     * @param patience for a request of a unary call to come whole
-     * @param reflection null if it is off
+     * @param patience for a message to arrive completely
      */
     public GrpcCalls(
             MethodTable methods,
@@ -60,48 +63,21 @@ public final class GrpcCalls {
             Materializer materializer,
             Memory memory,
             ClientLimits limits,
-            Duration patience,
-            @Nullable Reflection reflection) {
+            Duration patience) {
         this.patience = patience;
         this.methods = methods;
         this.chain = chain;
         this.maxBytes = maxBytes;
         this.materializer = materializer;
-        this.replies = memory.of(Memory.Holder.REPLIES);
-        this.bodies = memory.of(Memory.Holder.REQUESTS);
+        this.memory = memory;
         this.limits = limits;
-        this.reflection = reflection;
+        this.marshalling = new Marshalling(materializer);
+        this.reflection =
+                Suppliers.memoize(() -> ServerReflection.create(methods.descriptions(), materializer.system()));
     }
 
-    /**
-     * The answer of a unary call: the very future that the connection waits for. It never fails.
-     */
-    private static final class Response extends Pending<HttpResponse> implements Answer {
-        private final Memory.Share replies;
-
-        private Response(Memory.Share replies) {
-            this.replies = replies;
-        }
-
-        @Override
-        public boolean ok(Message response) {
-            if (isDone()) return false;
-            var frame = Frames.encode(response);
-            return complete(
-                    frame.length() > WaitingAnswer.LEAST_BYTES
-                            ? WaitingAnswer.whole(Answers.ok(frame), frame.toArrayUnsafe(), replies)
-                            : Answers.ok(frame));
-        }
-
-        @Override
-        public boolean ok(StreamedResponse response) {
-            return complete(Answers.message(response.source((type, size) -> new Frames.Parts(size))));
-        }
-
-        @Override
-        public boolean failed(GrpcStatus status) {
-            return complete(Answers.failed(status));
-        }
+    private Memory.Share memory(HttpRequest request, Memory.Holder holder) {
+        return request.getAttribute(Caller.CONNECTION_MEMORY).orElse(memory).of(holder);
     }
 
     /** The address of the client, for the log. */
@@ -125,65 +101,70 @@ public final class GrpcCalls {
         if (serviceName.isEmpty() || methodName.isEmpty() || path.length() != 4) {
             return unknown(request, "malformed method name: \"" + path + "\"");
         }
-        if (reflection != null && serviceName.equals(Reflection.SERVICE)) return reflection.handle(request);
-        var service = methods.service(serviceName);
-        if (service == null) return unknown(request, "unknown service " + serviceName);
-        return switch (service.get(methodName)) {
-            case null -> unknown(request, "unknown method " + methodName + " for service " + serviceName);
-            case Method.Unary<?> unary -> answer(unary, request);
-            case Method.Streaming<?> streaming -> stream(streaming, request);
-        };
-    }
-
-    private <Q extends Message> CompletionStage<HttpResponse> answer(Method.Unary<Q> method, HttpRequest request) {
-        var response = new Response(replies);
         try {
-            var headers = GrpcHeaders.of(request);
-            if (request.entity() instanceof HttpEntity.Strict strict) {
-                serve(method, strict.data(), headers.encoding(), headers.caller(), response);
-            } else {
-                frames(request, headers.encoding(), 1)
-                        .completionTimeout(patience)
-                        .mapError(TimeoutException.class, e -> {
-                            limits.met(Limit.BODY, client(request));
-                            return new RpcFailure(Refusal.DEADLINE_EXCEEDED);
-                        })
-                        .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
-                        .whenComplete((data, failure) -> {
-                            if (failure != null)
-                                response.failed(RpcFailure.of(failure).status());
-                            else serve(method, data, GrpcHeaders.IDENTITY, headers.caller(), response);
-                        });
-            }
-        } catch (RpcFailure failure) {
-            response.failed(failure.status());
-            discard(request);
-        }
-        return response;
-    }
-
-    private <Q extends Message> void serve(
-            Method.Unary<Q> method, ByteString data, String encoding, Caller caller, Response response) {
-        try {
-            var message = Frames.parseSingle(data, method.requests(), encoding, maxBytes);
-            chain.serve(method, message, caller, response);
-        } catch (RuntimeException | StackOverflowError e) {
-            response.failed(RpcFailure.of(e).status());
-        }
-    }
-
-    private <Q extends Message> CompletionStage<HttpResponse> stream(Method.Streaming<Q> method, HttpRequest request) {
-        try {
-            var headers = GrpcHeaders.of(request);
-            long maxMessages = method.descriptor().isClientStreaming() ? Long.MAX_VALUE : 1;
-            var messages = frames(request, headers.encoding(), maxMessages)
-                    .map(frame -> Frames.parseSingle(frame, method.requests(), GrpcHeaders.IDENTITY, maxBytes));
-            var responses = chain.serve(method, messages, headers.caller());
-            return CompletableFuture.completedFuture(Answers.message(method.encode(responses, Frames.STREAM)));
+            if (serviceName.equals(REFLECTION) && methodName.equals("ServerReflectionInfo")) return reflect(request);
+            var service = methods.service(serviceName);
+            if (service == null) return unknown(request, "unknown service " + serviceName);
+            return switch (service.get(methodName)) {
+                case null -> unknown(request, "unknown method " + methodName + " for service " + serviceName);
+                case Method.Unary<?> unary -> unary(unary, request, GrpcHeaders.of(request));
+                case Method.Streaming<?> streaming ->
+                    CompletableFuture.completedFuture(stream(streaming, request, GrpcHeaders.of(request)));
+            };
         } catch (RpcFailure failure) {
             discard(request);
             return CompletableFuture.completedFuture(Answers.failed(failure.status()));
         }
+    }
+
+    private <Q extends Message> CompletionStage<HttpResponse> unary(
+            Method.Unary<Q> method, HttpRequest request, GrpcHeaders headers) {
+        var answer = new GrpcAnswer(marshalling, headers.caller().memory(Memory.Holder.REPLIES, memory));
+        single(request, headers.encoding()).whenComplete((frame, failure) -> {
+            try {
+                if (failure == null)
+                    chain.serve(method, marshalling.unmarshal(frame, method.requests()), headers.caller(), answer);
+                else answer.failed(RpcFailure.of(failure).status());
+            } catch (RuntimeException | StackOverflowError e) {
+                answer.failed(RpcFailure.of(e).status());
+            }
+        });
+        return answer;
+    }
+
+    private <Q extends Message> HttpResponse stream(
+            Method.Streaming<Q> method, HttpRequest request, GrpcHeaders headers) {
+        var requests = frames(request, headers.encoding(), Long.MAX_VALUE)
+                .map(frame -> marshalling.unmarshal(frame, method.requests()));
+        return marshalling.marshalStream(method, chain.serve(method, requests, headers.caller()));
+    }
+
+    /** The handler gets checked frames and none of the client's headers. It would log other failures than its own as errors. */
+    private CompletionStage<HttpResponse> reflect(HttpRequest request) {
+        var frames = frames(request, GrpcHeaders.of(request).encoding(), Long.MAX_VALUE)
+                .mapError(RpcFailure.class, e -> new GrpcServiceException(Marshalling.status(e)));
+        var checked = org.apache.pekko.http.javadsl.model.HttpRequest.POST(
+                        request.getUri().path())
+                .withEntity(HttpEntities.createChunked(Answers.GRPC, frames));
+        return CompletableFuture.supplyAsync(reflection, materializer.executionContext())
+                .<HttpResponse>thenCompose(handler -> {
+                    try {
+                        return handler.apply(checked);
+                    } catch (Exception e) {
+                        return CompletableFuture.failedFuture(e);
+                    }
+                })
+                .handle((response, failure) -> failure == null
+                        ? Marshalling.likeEtcd(response)
+                        : Answers.failed(RpcFailure.of(failure).status()));
+    }
+
+    private CompletionStage<ByteString> single(HttpRequest request, String encoding) {
+        if (request.entity() instanceof HttpEntity.Strict strict)
+            return CompletableFuture.completedFuture(Frames.single(strict.data(), encoding, maxBytes));
+        return frames(request, encoding, 1)
+                .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
+                .thenApply(frame -> Frames.single(frame, GrpcHeaders.IDENTITY, maxBytes));
     }
 
     /** The messages of a body as uncompressed frames. */
@@ -192,7 +173,11 @@ public final class GrpcCalls {
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
                 .mapError(Throwable.class, e -> new RpcFailure(GrpcStatus.CLIENT_LEFT))
-                .via(new FrameGate(encoding, maxBytes, maxMessages, bodies));
+                .via(new FrameGate(encoding, maxBytes, maxMessages, memory(request, Memory.Holder.REQUESTS), patience))
+                .mapError(TimeoutException.class, e -> {
+                    limits.met(Limit.BODY, client(request));
+                    return new RpcFailure(Refusal.DEADLINE_EXCEEDED);
+                });
     }
 
     private CompletionStage<HttpResponse> unknown(HttpRequest request, String text) {

@@ -1,4 +1,4 @@
-/** gRPC as bytes and headers: reads requests and writes their answers. */
+/** gRPC on pekko-grpc: finds the method of a request, enforces the limits on its messages, and marshals (ADR 11). */
 @NullMarked
 package io.actd.api.rpc;
 

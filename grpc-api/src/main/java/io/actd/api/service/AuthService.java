@@ -5,41 +5,52 @@ import static io.actd.api.call.Permission.CHECKED_LATER;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import io.actd.api.auth.Access;
 import io.actd.api.auth.LoginConfig;
 import io.actd.api.auth.Passwords;
 import io.actd.api.auth.SignedTokens;
 import io.actd.api.auth.Tokens;
 import io.actd.api.call.Call;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
 import io.actd.door.Proposals;
 import io.actd.door.ReadTask;
 import io.actd.door.Reads;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.api.Auth;
 import io.actd.protocol.api.AuthDisableRequest;
+import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
+import io.actd.protocol.api.AuthRoleDeleteResponse;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthRoleGetResponse;
 import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
 import io.actd.protocol.api.AuthRoleListRequest;
 import io.actd.protocol.api.AuthRoleListResponse;
 import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
+import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
 import io.actd.protocol.api.AuthStatusRequest;
 import io.actd.protocol.api.AuthStatusResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserAddResponse;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
+import io.actd.protocol.api.AuthUserChangePasswordResponse;
 import io.actd.protocol.api.AuthUserDeleteRequest;
+import io.actd.protocol.api.AuthUserDeleteResponse;
 import io.actd.protocol.api.AuthUserGetRequest;
 import io.actd.protocol.api.AuthUserGetResponse;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.protocol.api.AuthUserListRequest;
 import io.actd.protocol.api.AuthUserListResponse;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
+import io.actd.protocol.api.AuthUserRevokeRoleResponse;
 import io.actd.protocol.api.AuthenticateRequest;
 import io.actd.protocol.api.AuthenticateResponse;
 import io.actd.protocol.api.InternalAuthenticateRequest;
@@ -54,18 +65,15 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Auth} (spec auth.md). Changes go through the log; reads do not. */
-public final class AuthService {
-    private static final String SERVICE = "etcdserverpb.Auth";
-
+public final class AuthService implements Auth {
     /** The rights of {@code root}, whatever it was granted (spec A-12). */
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
@@ -98,92 +106,117 @@ public final class AuthService {
         this.tokens = config.tokens();
     }
 
-    public void into(MethodTable table) {
-        var methods = new Methods(table);
-        methods.change("AuthEnable", AuthEnableRequest.parser(), InternalRaftRequest.Builder::setAuthEnable);
-        methods.change("AuthDisable", AuthDisableRequest.parser(), InternalRaftRequest.Builder::setAuthDisable);
-        methods.change("UserDelete", AuthUserDeleteRequest.parser(), InternalRaftRequest.Builder::setAuthUserDelete);
-        methods.change(
-                "UserGrantRole", AuthUserGrantRoleRequest.parser(), InternalRaftRequest.Builder::setAuthUserGrantRole);
-        methods.change(
-                "UserRevokeRole",
-                AuthUserRevokeRoleRequest.parser(),
-                InternalRaftRequest.Builder::setAuthUserRevokeRole);
-        methods.change("RoleAdd", AuthRoleAddRequest.parser(), InternalRaftRequest.Builder::setAuthRoleAdd);
-        methods.change("RoleDelete", AuthRoleDeleteRequest.parser(), InternalRaftRequest.Builder::setAuthRoleDelete);
-        methods.change(
-                "RoleGrantPermission",
-                AuthRoleGrantPermissionRequest.parser(),
-                InternalRaftRequest.Builder::setAuthRoleGrantPermission);
-        methods.change(
-                "RoleRevokePermission",
-                AuthRoleRevokePermissionRequest.parser(),
-                InternalRaftRequest.Builder::setAuthRoleRevokePermission);
-        table.unary(SERVICE, "UserAdd", AuthUserAddRequest.parser(), CHECKED_LATER, this::addUser);
-        table.unary(
-                SERVICE,
-                "UserChangePassword",
-                AuthUserChangePasswordRequest.parser(),
-                CHECKED_LATER,
-                this::changePassword);
-        table.unary(
-                SERVICE,
-                "Authenticate",
-                AuthenticateRequest.parser(),
-                ANYBODY,
-                (request, call) -> login(request, call, 1));
-        methods.read("AuthStatus", AuthStatusRequest.parser(), (request, checks) -> null, this::status);
-        methods.read(
-                "UserGet",
-                AuthUserGetRequest.parser(),
-                (request, checks) -> checks.aboutUser(request.getName()),
-                this::user);
-        methods.read("UserList", AuthUserListRequest.parser(), (request, checks) -> checks.root(), this::users);
-        methods.read(
-                "RoleGet",
-                AuthRoleGetRequest.parser(),
-                (request, checks) -> checks.aboutRole(request.getRole()),
-                this::role);
-        methods.read("RoleList", AuthRoleListRequest.parser(), (request, checks) -> checks.root(), this::roles);
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthEnableResponse> authEnable(AuthEnableRequest request) {
+        return change(command -> command.setAuthEnable(request));
     }
 
-    /** The two kinds that most methods are of. */
-    private final class Methods {
-        private final MethodTable table;
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthDisableResponse> authDisable(AuthDisableRequest request) {
+        return change(command -> command.setAuthDisable(request));
+    }
 
-        Methods(MethodTable table) {
-            this.table = table;
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserDeleteResponse> userDelete(AuthUserDeleteRequest request) {
+        return change(command -> command.setAuthUserDelete(request));
+    }
 
-        /** A method whose request goes through the log. */
-        <Q extends Message> void change(
-                String method, Parser<Q> requests, BiConsumer<InternalRaftRequest.Builder, Q> command) {
-            table.unary(
-                    SERVICE,
-                    method,
-                    requests,
-                    CHECKED_LATER,
-                    (request, call) -> propose(call, builder -> command.accept(builder, request)));
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserGrantRoleResponse> userGrantRole(AuthUserGrantRoleRequest request) {
+        return change(command -> command.setAuthUserGrantRole(request));
+    }
 
-        /** A method that reads the applied state, linearizably. */
-        <Q extends Message> void read(
-                String method,
-                Parser<Q> requests,
-                BiFunction<Q, AuthChecks, @Nullable Refusal> check,
-                BiFunction<Q, AuthState, Outcome> answer) {
-            table.unary(
-                    SERVICE,
-                    method,
-                    requests,
-                    CHECKED_LATER,
-                    (request, call) -> logged(new StateRead(
-                            call,
-                            () -> access.read(
-                                    call.caller(),
-                                    checks -> check.apply(request, checks),
-                                    () -> answer.apply(request, member.state().auth())))));
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserRevokeRoleResponse> userRevokeRole(AuthUserRevokeRoleRequest request) {
+        return change(command -> command.setAuthUserRevokeRole(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleAddResponse> roleAdd(AuthRoleAddRequest request) {
+        return change(command -> command.setAuthRoleAdd(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleDeleteResponse> roleDelete(AuthRoleDeleteRequest request) {
+        return change(command -> command.setAuthRoleDelete(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleGrantPermissionResponse> roleGrantPermission(
+            AuthRoleGrantPermissionRequest request) {
+        return change(command -> command.setAuthRoleGrantPermission(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleRevokePermissionResponse> roleRevokePermission(
+            AuthRoleRevokePermissionRequest request) {
+        return change(command -> command.setAuthRoleRevokePermission(request));
+    }
+
+    @Override
+    @Requires(ANYBODY)
+    public CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request) {
+        var call = Call.current();
+        login(request, call, 1);
+        return call.response();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthStatusResponse> authStatus(AuthStatusRequest request) {
+        return read(checks -> null, this::status);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserGetResponse> userGet(AuthUserGetRequest request) {
+        return read(checks -> checks.aboutUser(request.getName()), auth -> user(request, auth));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserListResponse> userList(AuthUserListRequest request) {
+        return read(AuthChecks::root, this::users);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleGetResponse> roleGet(AuthRoleGetRequest request) {
+        return read(checks -> checks.aboutRole(request.getRole()), auth -> role(request, auth));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleListResponse> roleList(AuthRoleListRequest request) {
+        return read(AuthChecks::root, this::roles);
+    }
+
+    /** Sends a request through the log. */
+    private <R extends Message> CompletionStage<R> change(Consumer<InternalRaftRequest.Builder> command) {
+        var call = Call.current();
+        propose(call, command);
+        return call.response();
+    }
+
+    /** Reads the applied state, linearizably. */
+    private <R extends Message> CompletionStage<R> read(Access.Check check, Function<AuthState, Outcome> response) {
+        var call = Call.current();
+        logged(new StateRead(
+                call,
+                () -> access.read(
+                        call.caller(),
+                        check,
+                        () -> response.apply(member.state().auth()))));
+        return call.response();
     }
 
     private void propose(Call call, Consumer<InternalRaftRequest.Builder> command) {
@@ -207,7 +240,10 @@ public final class AuthService {
     }
 
     /** Spec A-6. Only a hash is replicated, and only those who may add users make this member hash. */
-    private void addUser(AuthUserAddRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserAddResponse> userAdd(AuthUserAddRequest request) {
+        var call = Call.current();
         var hashed = request.toBuilder().clearPassword();
         if (request.getOptions().getNoPassword()) propose(call, command -> command.setAuthUserAdd(hashed));
         else
@@ -215,10 +251,14 @@ public final class AuthService {
                     request.getPassword(),
                     call,
                     hash -> propose(call, command -> command.setAuthUserAdd(hashed.setHashedPassword(hash))));
+        return call.response();
     }
 
     /** Spec A-7. Without a password, the hash that came with the request is taken. */
-    private void changePassword(AuthUserChangePasswordRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserChangePasswordResponse> userChangePassword(AuthUserChangePasswordRequest request) {
+        var call = Call.current();
         var hashed = request.toBuilder().clearPassword();
         if (request.getPassword().isEmpty()) propose(call, command -> command.setAuthUserChangePassword(hashed));
         else
@@ -227,6 +267,7 @@ public final class AuthService {
                     call,
                     hash -> propose(
                             call, command -> command.setAuthUserChangePassword(hashed.setHashedPassword(hash))));
+        return call.response();
     }
 
     private void logged(ReadTask read) {
@@ -308,7 +349,7 @@ public final class AuthService {
                 .collect(Collectors.joining());
     }
 
-    private Outcome status(AuthStatusRequest request, AuthState auth) {
+    private Outcome status(AuthState auth) {
         return Outcome.ok(AuthStatusResponse.newBuilder()
                 .setHeader(header())
                 .setEnabled(auth.enabled())
@@ -325,7 +366,7 @@ public final class AuthService {
                 .build());
     }
 
-    private Outcome users(AuthUserListRequest request, AuthState auth) {
+    private Outcome users(AuthState auth) {
         return Outcome.ok(AuthUserListResponse.newBuilder()
                 .setHeader(header())
                 .addAllUsers(auth.userNames())
@@ -342,7 +383,7 @@ public final class AuthService {
                 .build());
     }
 
-    private Outcome roles(AuthRoleListRequest request, AuthState auth) {
+    private Outcome roles(AuthState auth) {
         return Outcome.ok(AuthRoleListResponse.newBuilder()
                 .setHeader(header())
                 .addAllRoles(auth.roleNames())

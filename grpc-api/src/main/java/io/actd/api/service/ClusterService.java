@@ -6,13 +6,15 @@ import static io.actd.api.call.Permission.ROOT;
 import com.google.protobuf.Message;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
+import io.actd.api.call.RpcFailure;
 import io.actd.door.MemberChange;
 import io.actd.door.Membership;
 import io.actd.door.Reads;
 import io.actd.door.Reply;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
+import io.actd.protocol.api.Cluster;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
@@ -28,15 +30,14 @@ import io.actd.state.AuthChecks;
 import io.actd.state.MemberIds;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
  * {@code etcdserverpb.Cluster} (spec cluster.md). Every answer lists the members as they are after the change, ascending by id
  * (M-1), under revision 0 (M-12).
  */
-public final class ClusterService {
-    private static final String SERVICE = "etcdserverpb.Cluster";
-
+public final class ClusterService implements Cluster {
     private final Reads member;
     private final Membership membership;
     private final Access access;
@@ -50,21 +51,15 @@ public final class ClusterService {
         this.clock = clock;
     }
 
-    public void into(MethodTable table) {
-        table.unary(SERVICE, "MemberAdd", MemberAddRequest.parser(), CHECKED_LATER, this::add);
-        table.unary(SERVICE, "MemberRemove", MemberRemoveRequest.parser(), ROOT, this::remove);
-        table.unary(SERVICE, "MemberUpdate", MemberUpdateRequest.parser(), ROOT, this::update);
-        table.unary(SERVICE, "MemberPromote", MemberPromoteRequest.parser(), ROOT, this::promote);
-        table.unary(SERVICE, "MemberList", MemberListRequest.parser(), CHECKED_LATER, this::list);
-    }
-
-    private void add(MemberAddRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<MemberAddResponse> memberAdd(MemberAddRequest request) {
+        var call = Call.current();
         var urls = PeerUrls.normal(request.getPeerURLsList());
         if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
-            call.refuse(Refusal.BAD_MEMBER_URLS);
-            return;
+            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
         }
-        if (access.refuses(call, AuthChecks::root)) return;
+        if (access.refuses(call, AuthChecks::root)) return call.response();
         var added = Member.newBuilder()
                 .setID(MemberIds.added(urls, clock.instant().getEpochSecond()))
                 .addAllPeerURLs(urls)
@@ -75,21 +70,28 @@ public final class ClusterService {
                 .setMember(added)
                 .addAllMembers(members)
                 .build()));
+        return call.response();
     }
 
-    private void remove(MemberRemoveRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberRemoveResponse> memberRemove(MemberRemoveRequest request) {
+        var call = Call.current();
         membership.changeMembers(
                 new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
+        return call.response();
     }
 
     /** The URLs are taken as they are (spec M-9), unless they are too long. */
-    private void update(MemberUpdateRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request) {
+        var call = Call.current();
         if (PeerUrls.areTooLong(request.getPeerURLsList())) {
-            call.refuse(Refusal.BAD_MEMBER_URLS);
-            return;
+            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
         }
         membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
@@ -97,18 +99,26 @@ public final class ClusterService {
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
+        return call.response();
     }
 
-    private void promote(MemberPromoteRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberPromoteResponse> memberPromote(MemberPromoteRequest request) {
+        var call = Call.current();
         membership.changeMembers(
                 new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
+        return call.response();
     }
 
     /** Spec M-11. */
-    private void list(MemberListRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<MemberListResponse> memberList(MemberListRequest request) {
+        var call = Call.current();
         var read = new StateRead(
                 call,
                 () -> access.read(
@@ -120,6 +130,7 @@ public final class ClusterService {
                                 .build())));
         if (request.getLinearizable()) member.linearizableRead(read);
         else read.run();
+        return call.response();
     }
 
     /** Answers with the members after the change, whether it was applied here or at the leader. */

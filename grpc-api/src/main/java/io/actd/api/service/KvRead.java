@@ -1,5 +1,6 @@
 package io.actd.api.service;
 
+import com.google.protobuf.Message;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
 import io.actd.api.metrics.ApiMetrics;
@@ -9,7 +10,9 @@ import io.actd.environment.Memory;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
 import io.actd.state.AuthChecks;
 import io.actd.state.ResponseReader;
 import io.actd.state.StateMachine;
@@ -32,6 +35,8 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
             return 0;
         }
 
+        Message emptyResponse();
+
         Outcome read(StateMachine state);
 
         ResponseReader open(StateMachine state, Memory.Share memory);
@@ -51,6 +56,11 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         @Override
         public long revision() {
             return request.getRevision();
+        }
+
+        @Override
+        public Message emptyResponse() {
+            return RangeResponse.getDefaultInstance();
         }
 
         @Override
@@ -76,6 +86,11 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         }
 
         @Override
+        public Message emptyResponse() {
+            return TxnResponse.getDefaultInstance();
+        }
+
+        @Override
         public Outcome read(StateMachine state) {
             return state.readOnlyTxn(request);
         }
@@ -94,7 +109,7 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
 
     private void stream() {
         var refusal = member.state().store().refusalAt(query.revision());
-        if (refusal == null) call.ok(this::open, member);
+        if (refusal == null) call.ok(query.emptyResponse(), this::open, member);
         else call.refuse(refusal);
     }
 
@@ -107,7 +122,7 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         long begun = System.nanoTime();
         boolean opened = false;
         try {
-            var reader = query.open(member.state(), member.memory().of(Memory.Holder.REPLIES));
+            var reader = query.open(member.state(), call.caller().memory(Memory.Holder.REPLIES, member.memory()));
             opened = true;
             return reader;
         } finally {

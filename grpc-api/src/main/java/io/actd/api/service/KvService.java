@@ -2,27 +2,39 @@ package io.actd.api.service;
 
 import static io.actd.api.call.Permission.CHECKED_LATER;
 
+import com.google.protobuf.Message;
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
+import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamCall;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.stream.RangeStreams;
 import io.actd.door.Reads;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.KV;
 import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
 import io.actd.state.RequestChecks;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
-/** {@code etcdserverpb.KV} but RangeStream. Checks in the order of spec O-1. */
-public final class KvService {
-    private static final String SERVICE = "etcdserverpb.KV";
-
+/** {@code etcdserverpb.KV}. Checks in the order of spec O-1. */
+public final class KvService implements KV {
     private final Reads member;
     private final Proposer proposer;
     private final Access access;
@@ -30,6 +42,7 @@ public final class KvService {
     private final int maxTxnOps;
     private final boolean learnerReads;
     private final Executor encoding;
+    private final RangeStreams rangeStreams;
 
     /** @param encoding where the key-values of write responses are read and encoded, so that the applier need not */
     public KvService(
@@ -41,77 +54,74 @@ public final class KvService {
         this.maxTxnOps = config.maxTxnOps();
         this.learnerReads = config.learnerReads();
         this.encoding = encoding;
+        this.rangeStreams = new RangeStreams(member, access, config.maxRequestBytes());
     }
 
-    public void into(MethodTable table) {
-        table.unary(SERVICE, "Range", RangeRequest.parser(), CHECKED_LATER, true, this::range);
-        table.unary(SERVICE, "Put", PutRequest.parser(), CHECKED_LATER, this::put);
-        table.unary(SERVICE, "DeleteRange", DeleteRangeRequest.parser(), CHECKED_LATER, this::deleteRange);
-        table.unary(SERVICE, "Txn", TxnRequest.parser(), CHECKED_LATER, this::txn);
-        table.unary(SERVICE, "Compact", CompactionRequest.parser(), CHECKED_LATER, this::compact);
-    }
-
-    private void range(RangeRequest request, Call call) {
-        if (!request.getSerializable() && !learnerReads && member.isLearner()) { // spec M-14
-            call.refuse(Refusal.NOT_SUPPORTED_FOR_LEARNER);
-            return;
-        }
-        var refusal = RequestChecks.check(request);
-        if (refusal != null) {
-            call.refuse(refusal);
-            return;
-        }
+    @Override
+    @Requires(value = CHECKED_LATER, voter = false)
+    public CompletionStage<RangeResponse> range(RangeRequest request) {
+        if (!request.getSerializable() && !learnerReads && member.isLearner())
+            throw new RpcFailure(Refusal.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
+        RpcFailure.check(RequestChecks.check(request));
+        var call = Call.current();
         var read = new KvRead(member, access, new KvRead.Range(request), call, metrics);
         if (request.getSerializable() && !access.isFromElsewhere(call.caller())) read.run(); // spec RG-2
         else member.linearizableRead(read); // spec RG-1
+        return call.response();
     }
 
-    private void put(PutRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public Source<RangeStreamResponse, NotUsed> rangeStream(RangeRequest request) {
+        return rangeStreams.open(request, StreamCall.current().caller());
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<PutResponse> put(PutRequest request) {
+        var call = Call.current();
         var command = proposer.command(call.caller()).setPut(request).build();
-        if (proposer.refusedForSpace(command, call)) return;
-        var refusal = RequestChecks.check(request);
-        if (refusal == null) propose(command, call);
-        else call.refuse(refusal);
+        if (proposer.refusedForSpace(command, call)) return call.response();
+        RpcFailure.check(RequestChecks.check(request));
+        return propose(command, call);
     }
 
-    private void deleteRange(DeleteRangeRequest request, Call call) {
-        var refusal = RequestChecks.check(request);
-        if (refusal != null) {
-            call.refuse(refusal);
-            return;
-        }
-        var command = proposer.command(call.caller()).setDeleteRange(request).build();
-        propose(command, call);
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+        RpcFailure.check(RequestChecks.check(request));
+        var call = Call.current();
+        return propose(proposer.command(call.caller()).setDeleteRange(request).build(), call);
     }
 
-    private void txn(TxnRequest request, Call call) {
-        if (RequestChecks.isReadOnly(request)) {
-            readOnlyTxn(request, call);
-            return;
-        }
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<TxnResponse> txn(TxnRequest request) {
+        var call = Call.current();
+        if (RequestChecks.isReadOnly(request)) return readOnlyTxn(request, call);
         var command = proposer.command(call.caller()).setTxn(request).build();
-        if (proposer.refusedForSpace(command, call)) return;
-        var refusal = RequestChecks.check(request, maxTxnOps);
-        if (refusal == null) propose(command, call);
-        else call.refuse(refusal);
+        if (proposer.refusedForSpace(command, call)) return call.response();
+        RpcFailure.check(RequestChecks.check(request, maxTxnOps));
+        return propose(command, call);
     }
 
     /** Spec TX-17, TX-18. */
-    private void readOnlyTxn(TxnRequest request, Call call) {
-        var refusal = RequestChecks.check(request, maxTxnOps);
-        if (refusal != null) {
-            call.refuse(refusal);
-            return;
-        }
+    private CompletionStage<TxnResponse> readOnlyTxn(TxnRequest request, Call call) {
+        RpcFailure.check(RequestChecks.check(request, maxTxnOps));
         var read = new KvRead(member, access, new KvRead.Txn(request), call, metrics);
         if (RequestChecks.isSerializable(request)) read.run();
         else member.linearizableRead(read);
+        return call.response();
     }
 
-    private void compact(CompactionRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
+        var call = Call.current();
         var command = proposer.command(call.caller()).setCompaction(request).build();
         if (request.getPhysical()) proposer.propose(command, call, outcome -> afterRemoval(outcome, call));
         else proposer.propose(command, call);
+        return call.response();
     }
 
     /** Spec C-3: this also holds for the refusal COMPACTED, which then waits for the compactions queued before. */
@@ -125,7 +135,8 @@ public final class KvService {
         else call.done(outcome);
     }
 
-    private void propose(InternalRaftRequest command, Call call) {
+    private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, Call call) {
         proposer.propose(command, call, call.writeReply(member, encoding));
+        return call.response();
     }
 }

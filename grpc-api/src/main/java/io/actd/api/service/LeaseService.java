@@ -4,50 +4,79 @@ import static io.actd.api.call.Permission.CHECKED_LATER;
 
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
+import io.actd.api.call.StreamCall;
+import io.actd.api.limit.OpenCallBudget;
+import io.actd.api.stream.KeepAlives;
 import io.actd.door.Leases;
+import io.actd.protocol.api.Lease;
 import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.state.AuthChecks;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
-/** {@code etcdserverpb.Lease} but LeaseKeepAlive. */
-public final class LeaseService {
-    private static final String SERVICE = "etcdserverpb.Lease";
-
+/** {@code etcdserverpb.Lease}. */
+public final class LeaseService implements Lease {
     private final Leases leases;
     private final Proposer proposer;
     private final Access access;
+    private final KeepAlives keepAlives;
 
-    public LeaseService(Leases leases, Proposer proposer, Access access) {
+    public LeaseService(Leases leases, Proposer proposer, Access access, OpenCallBudget budget) {
         this.leases = leases;
         this.proposer = proposer;
         this.access = access;
+        this.keepAlives = new KeepAlives(leases, access, budget);
     }
 
-    public void into(MethodTable table) {
-        table.unary(SERVICE, "LeaseGrant", LeaseGrantRequest.parser(), CHECKED_LATER, this::grant);
-        table.unary(SERVICE, "LeaseRevoke", LeaseRevokeRequest.parser(), CHECKED_LATER, this::revoke);
-        table.unary(SERVICE, "LeaseTimeToLive", LeaseTimeToLiveRequest.parser(), CHECKED_LATER, this::timeToLive);
-        table.unary(SERVICE, "LeaseLeases", LeaseLeasesRequest.parser(), CHECKED_LATER, this::leases);
-    }
-
-    private void grant(LeaseGrantRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+        var call = Call.current();
         var command = proposer.leaseGrant(request);
         if (!proposer.refusedForSpace(command, call)) proposer.propose(command, call);
+        return call.response();
     }
 
-    private void revoke(LeaseRevokeRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+        var call = Call.current();
         proposer.propose(proposer.command().setLeaseRevoke(request).build(), call);
+        return call.response();
     }
 
-    private void timeToLive(LeaseTimeToLiveRequest request, Call call) {
-        if (access.refuses(call, checks -> request.getKeys() ? checks.readAll(request.getID()) : checks.user())) return;
+    @Override
+    @Requires(CHECKED_LATER)
+    public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(Source<LeaseKeepAliveRequest, NotUsed> requests) {
+        return keepAlives.open(requests, StreamCall.current().caller());
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
+        var call = Call.current();
+        if (access.refuses(call, checks -> request.getKeys() ? checks.readAll(request.getID()) : checks.user()))
+            return call.response();
         leases.timeToLive(request.getID(), request.getKeys(), call);
+        return call.response();
     }
 
-    private void leases(LeaseLeasesRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
+        var call = Call.current();
         if (!access.refuses(call, AuthChecks::readAllLeases)) leases.leases(call);
+        return call.response();
     }
 }

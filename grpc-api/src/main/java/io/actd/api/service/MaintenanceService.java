@@ -6,11 +6,15 @@ import static io.actd.api.call.Permission.USER;
 
 import io.actd.api.auth.Access;
 import io.actd.api.call.Call;
-import io.actd.api.call.MethodTable;
+import io.actd.api.call.Requires;
+import io.actd.api.call.RpcFailure;
+import io.actd.api.call.StreamCall;
 import io.actd.api.config.ApiConfig;
 import io.actd.api.metrics.ApiMetrics;
+import io.actd.api.stream.Snapshots;
 import io.actd.door.Membership;
 import io.actd.door.Reads;
+import io.actd.environment.Memory;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
@@ -23,22 +27,31 @@ import io.actd.protocol.api.DefragmentResponse;
 import io.actd.protocol.api.DowngradeRequest;
 import io.actd.protocol.api.DowngradeResponse;
 import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashRequest;
+import io.actd.protocol.api.HashResponse;
+import io.actd.protocol.api.Maintenance;
 import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.MoveLeaderResponse;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.SnapshotResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.membership.DowngradeInfoSetRequest;
 import io.actd.state.AuthChecks;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code etcdserverpb.Maintenance} but Snapshot. */
-public final class MaintenanceService {
-    private static final String SERVICE = "etcdserverpb.Maintenance";
+/** {@code etcdserverpb.Maintenance}. */
+public final class MaintenanceService implements Maintenance {
     /** {@code 3.6} or {@code 3.6.0}, to which more may be added: {@code 3.6.0-rc.1}. */
     private static final Pattern VERSION =
             Pattern.compile("\\d{1,4}\\.\\d{1,4}(\\.\\d+(-[0-9A-Za-z.-]*)?(\\+[0-9A-Za-z.-]*)?)?");
@@ -68,18 +81,10 @@ public final class MaintenanceService {
         this.access = access;
     }
 
-    public void into(MethodTable table) {
-        table.unary(SERVICE, "Status", StatusRequest.parser(), USER, true, this::status);
-        table.unary(SERVICE, "Alarm", AlarmRequest.parser(), CHECKED_LATER, this::alarm);
-        table.unary(SERVICE, "Hash", HashRequest.parser(), ROOT, this::hash);
-        table.unary(SERVICE, "HashKV", HashKVRequest.parser(), ROOT, this::hashKv);
-        table.unary(SERVICE, "Defragment", DefragmentRequest.parser(), ROOT, this::defragment);
-        table.unary(SERVICE, "Downgrade", DowngradeRequest.parser(), ROOT, this::downgrade);
-        table.unary(SERVICE, "MoveLeader", MoveLeaderRequest.parser(), ROOT, this::moveLeader);
-    }
-
     /** Local, without quorum, on learners too (spec MT-9, MT-10). */
-    private void status(StatusRequest request, Call call) {
+    @Override
+    @Requires(value = USER, voter = false)
+    public CompletionStage<StatusResponse> status(StatusRequest request) {
         var state = member.state();
         var raft = member.status();
         var storageVersion = state.members().storageVersion();
@@ -99,7 +104,7 @@ public final class MaintenanceService {
         if (!raft.hasLeader()) response.addErrors(Refusal.NO_LEADER.text());
         if (state.isCorrupt()) response.addErrors(Refusal.STORE_CORRUPT.text());
         for (var alarm : state.alarms().active(AlarmType.NONE)) response.addErrors(text(alarm));
-        call.ok(response.build());
+        return CompletableFuture.completedFuture(response.build());
     }
 
     private static String text(AlarmMember alarm) {
@@ -108,7 +113,10 @@ public final class MaintenanceService {
     }
 
     /** Reading the alarms needs no log entry, but must be linearizable (spec MT-2). */
-    private void alarm(AlarmRequest request, Call call) {
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
+        var call = Call.current();
         switch (request.getAction()) {
             case GET ->
                 member.linearizableRead(new LoggedRead(
@@ -123,6 +131,7 @@ public final class MaintenanceService {
                 if (!access.refuses(call, AuthChecks::root)) call.refuse(Refusal.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
+        return call.response();
     }
 
     private Outcome activeAlarms(AlarmType type) {
@@ -132,26 +141,37 @@ public final class MaintenanceService {
                 .build());
     }
 
-    private void hash(HashRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<HashResponse> hash(HashRequest request) {
+        var call = Call.current();
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hash(), (success, nanos) -> metrics.hashed(false, nanos)));
+        return call.response();
     }
 
-    private void hashKv(HashKVRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<HashKVResponse> hashKV(HashKVRequest request) {
+        var call = Call.current();
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hashKv(request), (success, nanos) -> metrics.hashed(true, nanos)));
+        return call.response();
     }
 
     /** Gives the space of removed rows back while other requests go on (spec MT-11). */
-    private void defragment(DefragmentRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<DefragmentResponse> defragment(DefragmentRequest request) {
+        var call = Call.current();
         if (!defragmenting.compareAndSet(false, true)) {
-            call.refuse(Refusal.TOO_MANY_REQUESTS);
-            return;
+            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         }
         // A compaction under way still removes rows.
         member.afterCompaction(() -> member.blockingExecutor().execute(() -> reclaimSpace(call)));
+        return call.response();
     }
 
     private void reclaimSpace(Call call) {
@@ -170,8 +190,19 @@ public final class MaintenanceService {
         }
     }
 
+    @Override
+    @Requires(value = CHECKED_LATER, voter = false)
+    public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
+        var caller = StreamCall.current().caller();
+        RpcFailure.check(access.refusal(caller, AuthChecks::root));
+        return Snapshots.of(member, caller.memory(Memory.Holder.REPLIES, member.memory()));
+    }
+
     /** Spec MT-16. */
-    private void downgrade(DowngradeRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<DowngradeResponse> downgrade(DowngradeRequest request) {
+        var call = Call.current();
         switch (request.getAction()) {
             case VALIDATE ->
                 member.linearizableRead(new FreshRead(member, call, () -> {
@@ -190,6 +221,7 @@ public final class MaintenanceService {
             case CANCEL -> setDowngrade(false, "", call);
             case UNRECOGNIZED -> call.refuse(Refusal.UNKNOWN_METHOD);
         }
+        return call.response();
     }
 
     private @Nullable Refusal refusal(String target) {
@@ -219,8 +251,12 @@ public final class MaintenanceService {
     }
 
     /** Only the leader itself does it (spec MT-12). */
-    private void moveLeader(MoveLeaderRequest request, Call call) {
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
+        var call = Call.current();
         if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
         else call.refuse(Refusal.NOT_LEADER);
+        return call.response();
     }
 }

@@ -5,7 +5,6 @@ import io.actd.api.call.RpcFailure;
 import io.actd.copy.StoreImage;
 import io.actd.door.Reads;
 import io.actd.environment.Memory;
-import io.actd.environment.Memory.Holder;
 import io.actd.protocol.Refusal;
 import io.actd.protocol.api.SnapshotResponse;
 import java.lang.ref.Cleaner;
@@ -25,7 +24,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * The store as a file of etcd's, sent while it is read (spec MT-13). It holds everything applied before the call. Writes,
  * Raft and other reads do not wait for it: it reads one flushed state on the threads for long reads.
  */
-final class Snapshots {
+public final class Snapshots {
     /** Read in one task, or threads would change hands too often. */
     private static final int PARTS = 8;
 
@@ -75,13 +74,13 @@ final class Snapshots {
 
     private Snapshots() {}
 
-    static Source<SnapshotResponse, NotUsed> of(Reads member) {
+    public static Source<SnapshotResponse, NotUsed> of(Reads member, Memory.Share memory) {
         var reads = member.blockingExecutor();
         return Source.unfoldResourceAsync(
                         () -> {
                             var flushed = new CompletableFuture<Done>();
                             member.afterFlush(() -> flushed.complete(Done.getInstance()));
-                            return flushed.thenApplyAsync(done -> open(member), reads);
+                            return flushed.thenApplyAsync(done -> open(member, memory), reads);
                         },
                         sending -> CompletableFuture.supplyAsync(sending::next, reads),
                         sending -> sending.close(reads))
@@ -90,8 +89,7 @@ final class Snapshots {
                 .mapError(BackpressureTimeoutException.class, e -> new RpcFailure(Refusal.DEADLINE_EXCEEDED));
     }
 
-    private static Sending open(Reads member) {
-        var memory = member.memory().of(Holder.REPLIES);
+    private static Sending open(Reads member, Memory.Share memory) {
         if (!memory.tryTake(HELD_BYTES)) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
         StoreImage image = null;
         try {

@@ -43,10 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client's half-close ends nothing (spec W-34). However the RPC ends, the actor is told {@link
  * WatchStream.Closed} once, even if it was made only afterwards.
- *
- * @param <R> the form in which responses leave
  */
-final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
+final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse>> {
     private static final int MAX_UNACKNOWLEDGED = 16;
 
     /** Heap of an idle stream: its actor, its stages, and its queued cancel and progress requests. */
@@ -59,21 +57,15 @@ final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
     record Shared(Watches watches, Access access, WatchBudget budget, ClientLimits limits) {}
 
     private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
-    private final Outlet<R> out = Outlet.create("WatchBridge.out");
-    private final FlowShape<WatchRequest, R> shape = FlowShape.of(in, out);
+    private final Outlet<WatchResponse> out = Outlet.create("WatchBridge.out");
+    private final FlowShape<WatchRequest, WatchResponse> shape = FlowShape.of(in, out);
     private final Shared shared;
     private final Caller caller;
-    private final Function<WatchResponse, R> fromMemory;
-    private final Function<StoredResponse, R> fromStore;
+    private final Function<StoredResponse, WatchResponse> fromStore;
 
-    WatchBridge(
-            Shared shared,
-            Caller caller,
-            Function<WatchResponse, R> fromMemory,
-            Function<StoredResponse, R> fromStore) {
+    WatchBridge(Shared shared, Caller caller, Function<StoredResponse, WatchResponse> fromStore) {
         this.shared = shared;
         this.caller = caller;
-        this.fromMemory = fromMemory;
         this.fromStore = fromStore;
     }
 
@@ -107,7 +99,7 @@ final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
     }
 
     @Override
-    public FlowShape<WatchRequest, R> shape() {
+    public FlowShape<WatchRequest, WatchResponse> shape() {
         return shape;
     }
 
@@ -120,17 +112,17 @@ final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
-        private final AsyncCallback<Queue<R>> onBatch = createAsyncCallback(this::startBatch);
+        private final AsyncCallback<Queue<WatchResponse>> onBatch = createAsyncCallback(this::startBatch);
         private final AsyncCallback<WatchStream.Request> onKnown = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final WatchBudget.Account account = shared.budget().open(caller.address());
+        private final WatchBudget.Account account = shared.budget().open(caller.connection());
 
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
         /** A request waits until this member knows its caller. */
         private boolean identifying;
         /** The rest of the batch; null between batches. */
-        private @Nullable Queue<R> batch;
+        private @Nullable Queue<WatchResponse> batch;
 
         Logic() {
             super(shape);
@@ -177,9 +169,7 @@ final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
 
         @Override
         public void send(List<WatchResponse> responses) {
-            var next = new ArrayDeque<R>(responses.size());
-            for (var response : responses) next.add(fromMemory.apply(response));
-            onBatch.invoke(next);
+            onBatch.invoke(new ArrayDeque<>(responses));
         }
 
         @Override
@@ -247,7 +237,7 @@ final class WatchBridge<R> extends GraphStage<FlowShape<WatchRequest, R>> {
             if (!identifying && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
         }
 
-        private void startBatch(Queue<R> responses) {
+        private void startBatch(Queue<WatchResponse> responses) {
             batch = responses;
             if (isAvailable(out)) sendNext();
         }

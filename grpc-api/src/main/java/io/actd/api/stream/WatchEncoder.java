@@ -8,13 +8,11 @@ import io.actd.api.call.StreamResponse;
 import io.actd.environment.engine.BackendClosed;
 import io.actd.mvcc.ReadOvertaken;
 import io.actd.protocol.Refusal;
-import io.actd.protocol.api.WatchResponse;
 import io.actd.watch.StoredResponse;
 import java.lang.ref.SoftReference;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * time share its encoding.
  */
 final class WatchEncoder {
-    private static final int PART_BYTES = 16 << 10;
+    private static final int PART_BYTES = StreamResponse.PART_BYTES;
 
     private record EventId(StreamEncoding encoding, long revision, int sub, boolean hasPrevKv) {}
 
@@ -41,23 +39,7 @@ final class WatchEncoder {
         this.reads = reads;
     }
 
-    static StreamResponse of(WatchResponse response) {
-        int size = response.getSerializedSize();
-        if (size <= PART_BYTES) return new StreamResponse.Whole(response);
-        return new StreamResponse.InParts(size, encoding -> parts(encoding.message(response)));
-    }
-
-    /** Copies, because a view that waits in the connection would keep all bytes alive after their memory was freed. */
-    private static Source<ByteString, NotUsed> parts(ByteString bytes) {
-        return Source.unfold(
-                bytes,
-                rest -> rest.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(Pair.create(
-                                rest.drop(PART_BYTES), rest.take(PART_BYTES).compact())));
-    }
-
-    StreamResponse of(StoredResponse response) {
+    StreamResponse.InParts of(StoredResponse response) {
         int size = Math.toIntExact(response.sizeBytes());
         return new StreamResponse.InParts(
                 size,

@@ -1,22 +1,28 @@
 package io.actd.api.recorded;
 
+import io.actd.api.transport.Endpoint;
 import io.actd.testkit.Authority;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 
 /** The certificates of a scenario with TLS: one for the server, and one for each client name in the steps. */
 public final class Certificates implements AutoCloseable {
@@ -32,25 +38,16 @@ public final class Certificates implements AutoCloseable {
     }
 
     /** @param demanded whether clients have to show one */
-    public ConnectionContext server(boolean demanded) throws Exception {
+    public Supplier<SslContext> server(boolean demanded) throws Exception {
         var pair = Authority.keys("EC", 256);
         authority.issue("server", "server", Duration.ofDays(1), pair, true, "127.0.0.1");
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(null, NO_PASSWORD);
-        store.setKeyEntry("server", pair.getPrivate(), NO_PASSWORD, new Certificate[] {read("server.crt")});
-        store.setCertificateEntry("ca", read("ca.crt"));
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, NO_PASSWORD);
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        var context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return ConnectionContext.httpsServer(() -> {
-            var engine = context.createSSLEngine();
-            engine.setUseClientMode(false);
-            engine.setNeedClientAuth(demanded);
-            return engine;
-        });
+        var context = SslContextBuilder.forServer(pair.getPrivate(), (X509Certificate) read("server.crt"))
+                .sslProvider(SslProvider.JDK)
+                .trustManager((X509Certificate) read("ca.crt"))
+                .clientAuth(demanded ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .applicationProtocolConfig(Endpoint.ALPN)
+                .build();
+        return () -> context;
     }
 
     /** @param commonName of the certificate the client shows; empty: none */

@@ -52,8 +52,7 @@ final class Flags {
                 false,
                 !values.getOrDefault("enable-grpc-gateway", "true").equals("false"),
                 login(),
-                null,
-                false);
+                null);
     }
 
     boolean has(String flag) {

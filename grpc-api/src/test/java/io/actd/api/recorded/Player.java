@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 
 /** One scenario on a member of its own. */
 final class Player implements AutoCloseable {
@@ -61,9 +60,7 @@ final class Player implements AutoCloseable {
 
     private LiveServer start() throws Exception {
         var config = ApiConfig.defaults("3.7.1").with(flags.login(), null);
-        var context = flags.has("cert-file")
-                ? certificates.server(flags.has("client-cert-auth"))
-                : ConnectionContext.noEncryption();
+        var context = flags.has("cert-file") ? certificates.server(flags.has("client-cert-auth")) : null;
         return LiveServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, context, "");
     }
 

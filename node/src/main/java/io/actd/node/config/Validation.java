@@ -270,7 +270,7 @@ public final class Validation {
                 if (url.secure() && flag.equals("listen-management-urls")) {
                     throw new ConfigException("--" + flag + " " + url + ": TLS is not supported yet");
                 }
-                if (url.unix())
+                if (url.unix() && !flag.startsWith("listen-client-") && !flag.equals("listen-metrics-urls"))
                     throw new ConfigException("--" + flag + " " + url + ": unix sockets are not supported yet");
             }
         }

@@ -53,6 +53,8 @@ public final class Logging {
         root.detachAndStopAllAppenders();
         root.setLevel(Levels.threshold(settings.level()));
         // Pekko's own lines matter only when something is wrong.
+        // At INFO, Netty logs each frame that a client sends on a stream that was reset.
+        context.getLogger("io.netty").setLevel(Level.WARN);
         context.getLogger("org.apache.pekko").setLevel(root.getLevel() == Level.DEBUG ? Level.INFO : Level.WARN);
         // This logger reports streams that end because a peer or a client left.
         // The owner of a stream logs that where it matters.

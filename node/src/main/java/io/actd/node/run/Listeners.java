@@ -3,21 +3,30 @@ package io.actd.node.run;
 import io.actd.api.ApiServer;
 import io.actd.api.Traffic;
 import io.actd.api.http.HttpPages;
+import io.actd.api.limit.ClientLimits;
+import io.actd.api.transport.ClientPort;
+import io.actd.api.transport.Endpoint;
+import io.actd.environment.Memory;
 import io.actd.member.MemberApi;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -32,6 +41,9 @@ final class Listeners {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
     /** Time for clients to finish their calls. A watch never finishes, so waiting longer only delays the end. */
     private static final Duration GRACE = Duration.ofSeconds(1);
+
+    /** The limits of the metrics ports are those of a heap of this size. */
+    private static final long METRICS_HEAP_BYTES = 32 << 20;
 
     private final ActorSystem<?> system;
     private final NodeConfig config;
@@ -58,10 +70,12 @@ final class Listeners {
      * @param obstacle what {@code /health} answers until there is a member to {@link #show}
      */
     void openMetrics(Supplier<String> obstacle) throws StartException {
-        for (var url : config.places().metrics()) {
-            var shown = new MetricsListener(system, () -> pages, obstacle);
-            stopLater(await(url, shown.bind(url.host(), url.portNumber(), context(url))));
-        }
+        var handler = new MetricsHandler(system, () -> pages, obstacle);
+        var api = Parts.api(config, security);
+        var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
+        // Not the member's memory, so that an overloaded member still answers probes.
+        var memory = Memory.ofHeap(METRICS_HEAP_BYTES);
+        open(config.places().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
         for (var url : config.places().management()) {
             var routes = PekkoManagement.get(system).getRoutes();
             var server = Http.get(system).newServerAt(url.host(), url.portNumber());
@@ -92,29 +106,62 @@ final class Listeners {
                 .thenApply(page -> page.status().isSuccess());
     }
 
-    ApiServer.Prepared prepareClients(MemberApi member) {
-        return ApiServer.prepare(system, member, Parts.api(config, security), metrics.api(), this::isServing);
+    ApiServer prepareClients(MemberApi member) {
+        return new ApiServer(system, member, Parts.api(config, security), metrics.api(), this::isServing);
     }
 
     /** Writes lines as etcd does, but only once the ports are open: a script that waits for these lines may connect at once. */
-    void openClients(ApiServer.Prepared api) throws StartException {
+    void openClients(ApiServer api) throws StartException {
         var places = config.places();
-        clientUrls.addAll(open(api, places.clients(), places.http().isEmpty() ? Traffic.ALL : Traffic.GRPC));
-        var http = open(api, places.http(), Traffic.HTTP);
+        stops.add(() -> {
+            api.stop();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+        clientUrls.addAll(open(
+                places.clients(),
+                endpoint -> api.bind(endpoint, places.http().isEmpty() ? Traffic.ALL : Traffic.GRPC)));
+        var http = open(places.http(), endpoint -> api.bind(endpoint, Traffic.HTTP));
         clientsOpen = true;
         log.info("ready to serve client requests");
         serving(clientUrls, places.http().isEmpty() ? "grpc+http" : "grpc");
         serving(http, "http");
     }
 
-    private List<String> open(ApiServer.Prepared api, List<Url> urls, Traffic traffic) throws StartException {
+    private interface Binder {
+        ClientPort bind(Endpoint endpoint) throws IOException;
+    }
+
+    /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
+    private List<String> open(List<Url> urls, Binder binder) throws StartException {
+        var byAddress = urls.stream()
+                .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
         var open = new ArrayList<String>();
-        for (var url : urls) {
-            var server = await(url, api.bind(url.host(), url.portNumber(), context(url), traffic));
-            stops.add(() -> server.stop(GRACE));
-            open.add(url.scheme() + "://" + url.authority(server.port()));
+        for (var shared : byAddress.values()) {
+            var port = bind(shared, binder);
+            stops.add(() -> port.stop(GRACE));
+            for (var url : shared)
+                open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
         }
         return open;
+    }
+
+    private static SocketAddress address(Url url) {
+        return url.unix()
+                ? UnixDomainSocketAddress.of(url.host())
+                : new InetSocketAddress(url.host(), url.portNumber());
+    }
+
+    private ClientPort bind(List<Url> shared, Binder binder) throws StartException {
+        var url = shared.getFirst();
+        boolean plaintext = !shared.stream().allMatch(Url::secure);
+        boolean tls = shared.stream().anyMatch(Url::secure);
+        try {
+            return binder.bind(new Endpoint(
+                    address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
+        } catch (IOException e) {
+            var place = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
+            throw new StartException("listen " + place + ": " + e.getMessage(), e);
+        }
     }
 
     private static void serving(List<String> urls, String traffic) {
@@ -123,7 +170,7 @@ final class Listeners {
                     .addKeyValue("traffic", traffic)
                     .addKeyValue("address", url.substring(url.indexOf("://") + 3))
                     .log(
-                            url.startsWith("https")
+                            url.startsWith("https:") || url.startsWith("unixs:")
                                     ? "serving client traffic securely"
                                     : "serving client traffic insecurely; this is strongly discouraged!");
         }
@@ -131,11 +178,6 @@ final class Listeners {
 
     List<String> clientUrls() {
         return List.copyOf(clientUrls);
-    }
-
-    private ConnectionContext context(Url url) {
-        if (!url.secure()) return ConnectionContext.noEncryption();
-        return ConnectionContext.httpsServer(security.clients().orElseThrow()::server);
     }
 
     private static <T> T await(Url url, CompletionStage<T> bound) throws StartException {

@@ -360,7 +360,7 @@ public final class Node {
         var early = opened.join();
         metrics.show(early);
         listeners.show(early);
-        ApiServer.Prepared clients;
+        ApiServer clients;
         try {
             clients = listeners.prepareClients(early);
         } finally {
@@ -472,7 +472,7 @@ public final class Node {
                 .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    /** The URLs at which clients reach this member, as {@code http://HOST:PORT} or {@code https://HOST:PORT}. */
+    /** The URLs at which clients reach this member, such as {@code http://HOST:PORT} or {@code unix://PATH}. */
     public List<String> clientUrls() {
         return current().listeners.clientUrls();
     }

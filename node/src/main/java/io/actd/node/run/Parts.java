@@ -84,8 +84,7 @@ final class Parts {
                 limits.learnerReads(),
                 limits.gateway(),
                 security.logins(),
-                audit(config, security),
-                false);
+                audit(config, security));
     }
 
     private static @Nullable AuditConfig audit(NodeConfig config, Security security) {

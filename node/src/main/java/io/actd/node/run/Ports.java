@@ -15,7 +15,7 @@ final class Ports {
     /** @throws StartException naming the first address that can not be bound */
     static void check(List<Url> urls) throws StartException {
         for (var url : urls) {
-            if (url.portNumber() == 0) continue;
+            if (url.unix() || url.portNumber() == 0) continue;
             try (var socket = new ServerSocket()) {
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(url.host(), url.portNumber()));

@@ -39,7 +39,8 @@ record Security(
     /** Reads all files, or makes self-signed ones below the data directory, which must be there (spec OP-116). */
     static Security open(NodeConfig config) throws StartException {
         var places = config.places();
-        var clientUrls = Stream.concat(places.clients().stream(), places.metrics().stream())
+        var clientUrls = Stream.of(places.clients(), places.http(), places.metrics())
+                .flatMap(List::stream)
                 .toList();
         return new Security(
                 open(config, "client", config.security().clients(), clientUrls),
@@ -72,7 +73,10 @@ record Security(
 
     private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)
             throws StartException {
-        var secure = urls.stream().filter(Url::secure).map(Url::host).toList();
+        var secure = urls.stream()
+                .filter(Url::secure)
+                .map(url -> url.unix() ? "localhost" : url.host())
+                .toList();
         if (secure.isEmpty()) return Optional.empty();
         try {
             var complete = settings;

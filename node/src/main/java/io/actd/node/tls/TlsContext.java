@@ -1,17 +1,30 @@
 package io.actd.node.tls;
 
+import com.google.common.base.Suppliers;
+import io.actd.api.transport.Endpoint;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +53,11 @@ public final class TlsContext {
             @Nullable KeyMaterial outgoing,
             @Nullable X509CRL revoked,
             SSLContext serving,
+            Supplier<SslContext> clientPorts,
             SSLContext calling) {
         /** The same, to be replaced when the files are looked at next. */
         Loaded triedAgain(FileStamp old) {
-            return new Loaded(old, own, outgoing, revoked, serving, calling);
+            return new Loaded(old, own, outgoing, revoked, serving, clientPorts, calling);
         }
     }
 
@@ -94,10 +108,60 @@ public final class TlsContext {
             var trust = new TrustManager[] {Trust.of(settings, trustedCa, revoked)};
             var serving = context(own, trust);
             var calling = outgoing == null ? serving : context(outgoing, trust);
-            return new Loaded(stamp, own, outgoing, revoked, serving, calling);
+            // Lazy, because peers do not need the native library.
+            return new Loaded(
+                    stamp,
+                    own,
+                    outgoing,
+                    revoked,
+                    serving,
+                    Suppliers.memoize(() -> nettyContext(own, trust[0], serving)),
+                    calling);
         } catch (GeneralSecurityException e) {
             throw new TlsException("TLS can not be set up: " + e.getMessage(), e);
         }
+    }
+
+    private SslContext nettyContext(@Nullable KeyMaterial keys, TrustManager trust, SSLContext jdk) {
+        var protocol = settings.protocol();
+        var clientAuth = demandsCertificates() ? ClientAuth.REQUIRE : ClientAuth.NONE;
+        if (keys != null && isSupportedByOpenSsl(keys)) {
+            try {
+                return SslContextBuilder.forServer(keys.key(), keys.chain())
+                        .sslProvider(SslProvider.OPENSSL)
+                        .trustManager(trust)
+                        .clientAuth(clientAuth)
+                        .protocols(protocol.versions())
+                        .ciphers(protocol.cipherSuites().isEmpty() ? null : protocol.cipherSuites())
+                        .applicationProtocolConfig(Endpoint.ALPN)
+                        .build();
+            } catch (SSLException e) {
+                log.atWarn()
+                        .addKeyValue("error", e.getMessage())
+                        .log("cannot use OpenSSL; using the JDK's TLS for clients");
+            }
+        }
+        var parameters = parameters(server(jdk));
+        return new JdkSslContext(
+                jdk,
+                false,
+                List.of(parameters.getCipherSuites()),
+                IdentityCipherSuiteFilter.INSTANCE,
+                Endpoint.ALPN,
+                clientAuth,
+                parameters.getProtocols(),
+                false);
+    }
+
+    /** Netty's BoringSSL needs a fraction of the JDK's processor time for a handshake, but supports fewer keys and cipher suites. */
+    private boolean isSupportedByOpenSsl(KeyMaterial keys) {
+        return OpenSsl.isAvailable()
+                && settings.protocol().cipherSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
+                && Stream.concat(keys.chain().stream(), trustedCa.stream())
+                        .map(X509Certificate::getPublicKey)
+                        .allMatch(key -> key instanceof RSAPublicKey
+                                || (key instanceof ECPublicKey ec
+                                        && ec.getParams().getOrder().bitLength() <= 384));
     }
 
     private static SSLContext context(@Nullable KeyMaterial keys, TrustManager[] trust)
@@ -156,9 +220,18 @@ public final class TlsContext {
         }
     }
 
+    /** The context for a new connection to a client port. */
+    public SslContext clientPort() {
+        return current().clientPorts().get();
+    }
+
     /** The engine for an incoming connection. */
     public SSLEngine server() {
-        var engine = current().serving().createSSLEngine();
+        return server(current().serving());
+    }
+
+    private SSLEngine server(SSLContext context) {
+        var engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         var parameters = parameters(engine);
         parameters.setNeedClientAuth(demandsCertificates());

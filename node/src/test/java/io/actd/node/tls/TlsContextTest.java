@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.api.auth.CommonName;
 import io.actd.testkit.Authority;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.OpenSslContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -172,6 +174,33 @@ class TlsContextTest {
         greet(client.client("127.0.0.1", 1), TlsContext.open(settings("kind")).server());
     }
 
+    private static SSLEngine clientPort(TlsContext context) {
+        return context.clientPort().newEngine(ByteBufAllocator.DEFAULT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA,2048,true", "EC,384,true", "EC,521,false", "Ed25519,0,false"})
+    void clientPort_usesOpenSslForTheKeysThatItSupports(String algorithm, int bits, boolean openSsl) throws Exception {
+        authority.issue("kind", "kind", Duration.ofDays(1), Authority.keys(algorithm, bits), true, "127.0.0.1");
+        var client = TlsContext.open(settings("client"));
+        var server = TlsContext.open(settings("kind"));
+        assertEquals(openSsl, server.clientPort() instanceof OpenSslContext);
+        for (int i = 0; i < 2; i++) { // the second one may resume the session
+            var engine = clientPort(server);
+            greet(client.client("127.0.0.1", 1), engine);
+            assertEquals(
+                    "alice", CommonName.of((X509Certificate) engine.getSession().getPeerCertificates()[0]));
+        }
+    }
+
+    @Test
+    void clientPort_rejectsCertificatesThatAreNotAllowed() throws Exception {
+        var client = TlsContext.open(settings("client"));
+        greet(client.client("127.0.0.1", 1), clientPort(TlsContext.open(only(List.of("alice"), List.of()))));
+        var server = clientPort(TlsContext.open(only(List.of("bob"), List.of())));
+        assertThrows(SSLException.class, () -> greet(client.client("127.0.0.1", 1), server));
+    }
+
     @Test
     void versionsAndSuites_areThoseAskedFor() throws Exception { // spec LM-3
         var all = settings("server");
@@ -188,7 +217,7 @@ class TlsContextTest {
                 false,
                 protocol));
         var client = TlsContext.open(settings("client")).client("127.0.0.1", 1);
-        greet(client, server.server());
+        greet(client, clientPort(server));
         assertEquals("TLSv1.2", client.getSession().getProtocol());
         assertEquals(
                 "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
