@@ -75,7 +75,7 @@ public final class ApiServer {
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
         this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
         var timeout = system.settings().config().getDuration("actd.api.request-patience");
-        this.calls = new GrpcCalls(table, chain, config.maxReceiveBytes(), materializer, memory, limits, timeout);
+        this.calls = new GrpcCalls(table, chain, config.maxReceiveBytes(), materializer, member, limits, timeout);
         var gateway =
                 config.gateway() ? new Gateway(table, chain, config.maxReceiveBytes(), system, memory, timeout) : null;
         this.pages = new HttpPages(member, config, metrics, materializer, gateway, serving);

@@ -228,7 +228,7 @@ class HttpSideTest {
     @Test
     void reflectionRequestBeyondTheLimit_isRejected() {
         var large = PutRequest.newBuilder()
-                .setValue(LiveServer.bytes("v".repeat(3 << 20)))
+                .setValue(LiveServer.bytes("v".repeat(5000)))
                 .build();
         var status = LiveServer.refusal(
                 () -> server.call("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", large, large));

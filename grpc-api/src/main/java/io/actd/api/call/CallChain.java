@@ -30,7 +30,6 @@ public final class CallChain {
     private final LongCalls longCalls;
     private final Duration electionTimeout;
     private final @Nullable Audit audit;
-    private final Memory.Share calls;
 
     /**
      * @param rights identifies the caller; null if it has the permission
@@ -46,7 +45,6 @@ public final class CallChain {
             @Nullable Audit audit) {
         this.audit = audit;
         this.member = member;
-        this.calls = member.memory().of(Memory.Holder.CALLS);
         this.rights = rights;
         this.metrics = metrics;
         this.longCalls = new LongCalls(member, system, electionTimeout);
@@ -55,7 +53,7 @@ public final class CallChain {
 
     /** Never throws; the answer comes now or later, on any thread. */
     public <Q extends Message> Call serve(Method.Unary<Q> method, Q request, Caller caller, Answer answer) {
-        var memory = calls.reserve();
+        var memory = caller.memory(Memory.Holder.CALLS, member.memory()).reserve();
         var audited = audit == null ? null : audit.begin(method.descriptor(), request, caller);
         var call = new Call(method, caller, answer, longCalls, audited, memory);
         if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request))
@@ -102,7 +100,10 @@ public final class CallChain {
             counters.handled(refusal.code(), mark);
             throw new RpcFailure(refusal);
         }
-        var audited = audit == null ? null : new AuditedStream(audit, method.descriptor(), caller, calls);
+        var audited = audit == null
+                ? null
+                : new AuditedStream(
+                        audit, method.descriptor(), caller, caller.memory(Memory.Holder.CALLS, member.memory()));
         var counted = (audited == null ? requests : requests.mapAsync(1, audited::received)).map(request -> {
             counters.received(request.getSerializedSize());
             return request;

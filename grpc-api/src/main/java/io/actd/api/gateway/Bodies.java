@@ -5,6 +5,7 @@ import com.google.protobuf.Parser;
 import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.RequestBuffer;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
 import java.time.Duration;
@@ -53,14 +54,15 @@ record Bodies(int maxBytes, Memory memory, Duration patience, Materializer mater
                 .completionTimeout(patience)
                 .runForeach(whole::add, materializer)
                 .handle((done, failure) -> {
-                    whole.close();
+                    var bytes = whole.buffer.bytes();
+                    whole.buffer.clear();
                     if (failure instanceof TimeoutException) throw new RpcFailure(Refusal.DEADLINE_EXCEEDED);
                     if (failure != null) throw new RpcFailure(GrpcStatus.CLIENT_LEFT);
                     if (whole.length > maxJsonBytes()) {
                         throw tooLarge("actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
                     }
                     if (whole.refused) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
-                    return whole.bytes;
+                    return bytes;
                 });
     }
 
@@ -72,33 +74,21 @@ record Bodies(int maxBytes, Memory memory, Duration patience, Materializer mater
         private static final long MAX_DISCARDED_BYTES = 16L << 20;
 
         private final int maxBytes;
-        private final Memory.Share held;
-        private ByteString bytes = ByteString.emptyByteString();
+        private final RequestBuffer buffer;
         private long length;
-        private long heldBytes;
         private boolean refused;
 
         private Whole(int maxBytes, Memory.Share held) {
             this.maxBytes = maxBytes;
-            this.held = held;
+            this.buffer = new RequestBuffer(held);
         }
 
         private void add(ByteString more) {
             length += more.length();
             if (length > maxBytes + MAX_DISCARDED_BYTES) throw new IllegalStateException("endless");
-            if (!refused && length <= maxBytes && held.tryTake(more.length())) {
-                heldBytes += more.length();
-                bytes = bytes.concat(more);
-            } else {
-                refused = true;
-                bytes = ByteString.emptyByteString();
-                close();
-            }
-        }
-
-        private void close() {
-            held.free(heldBytes);
-            heldBytes = 0;
+            buffer.add(more);
+            refused = refused || length > maxBytes || !buffer.tryReserve(0);
+            if (refused) buffer.clear();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.actd.api.rpc;
 
 import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.RequestBuffer;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
 import java.time.Duration;
@@ -65,7 +66,7 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         private static final int UNKNOWN = -1;
         private static final String TIMER = "timeout";
 
-        private ByteString pending = ByteString.emptyByteString();
+        private final RequestBuffer pending = new RequestBuffer(bodies);
         private int length = UNKNOWN; // of the frame at the head of pending, once its prefix is here
         private long messages;
         private boolean refused;
@@ -73,8 +74,6 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
 
         /** A unary request is kept until the client has said that there is no more. */
         private long deliveredBytes;
-
-        private final Memory.Reservation held = bodies.reserve();
 
         Logic() {
             super(shape);
@@ -111,7 +110,7 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
                 else pull(in);
                 return;
             }
-            pending = pending.concat(bytes);
+            pending.add(bytes);
             advance();
         }
 
@@ -119,11 +118,11 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
             try {
                 var frame = nextFrame();
                 // A message that arrives in one piece needs no memory here, so other clients cannot make it fail.
-                if (!held.tryResize(pending.length() + (maxMessages == 1 ? deliveredBytes : 0)))
+                if (!pending.tryReserve(maxMessages == 1 ? deliveredBytes : 0))
                     throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
                 if (frame != null) push(out, frame);
                 else if (!isClosed(in)) awaitMore();
-                else if (pending.isEmpty()) completeStage();
+                else if (pending.bytes().isEmpty()) completeStage();
                 else throw Frames.truncated();
             } catch (RpcFailure failure) {
                 refuse(failure);
@@ -131,7 +130,7 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         }
 
         private void awaitMore() {
-            if ((maxMessages == 1 || !pending.isEmpty()) && !isTimerActive(TIMER)) scheduleOnce(TIMER, timeout);
+            if ((maxMessages == 1 || !pending.bytes().isEmpty()) && !isTimerActive(TIMER)) scheduleOnce(TIMER, timeout);
             pull(in);
         }
 
@@ -141,28 +140,25 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
         }
 
         private @Nullable ByteString nextFrame() {
-            if (messages == maxMessages && !pending.isEmpty()) throw Frames.tooManyMessages();
+            if (messages == maxMessages && !pending.bytes().isEmpty()) throw Frames.tooManyMessages();
             if (length == UNKNOWN) {
-                if (pending.length() < Frames.PREFIX_BYTES) return null;
-                length = (int) Frames.checkedLength(pending, maxBytes);
+                if (pending.bytes().length() < Frames.PREFIX_BYTES) return null;
+                length = (int) Frames.checkedLength(pending.bytes(), maxBytes);
             }
             int frameBytes = Frames.PREFIX_BYTES + length;
-            if (pending.length() < frameBytes) return null;
-            byte[] bytes = pending.take(frameBytes).toArrayUnsafe();
-            pending = pending.drop(frameBytes);
-            // A short rest must not keep the array of a long message alive.
-            if (pending.length() < frameBytes) pending = pending.compact();
+            if (pending.bytes().length() < frameBytes) return null;
+            var bytes = pending.take(frameBytes);
             length = UNKNOWN;
             messages++;
             if (maxMessages > 1) cancelTimer(TIMER);
-            var frame = Frames.uncompressed(ByteString.fromArrayUnsafe(bytes), encoding, maxBytes);
+            var frame = Frames.uncompressed(bytes, encoding, maxBytes);
             deliveredBytes = frame.length();
             return frame;
         }
 
         @Override
         public void postStop() {
-            held.close();
+            pending.clear();
         }
 
         private void refuse(Exception failure) {
@@ -172,8 +168,7 @@ public final class FrameGate extends GraphStage<FlowShape<ByteString, ByteString
 
         private void discardRest() {
             refused = true;
-            pending = ByteString.emptyByteString();
-            held.close();
+            pending.clear();
             if (isClosed(in)) completeStage();
             else if (!hasBeenPulled(in)) pull(in);
         }

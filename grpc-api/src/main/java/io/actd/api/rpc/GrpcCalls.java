@@ -7,14 +7,17 @@ import io.actd.api.call.Caller;
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.Method;
 import io.actd.api.call.MethodTable;
+import io.actd.api.call.Pending;
 import io.actd.api.call.RpcFailure;
 import io.actd.api.limit.ClientLimits;
 import io.actd.api.metrics.Limit;
+import io.actd.door.Reads;
 import io.actd.environment.Memory;
 import io.actd.protocol.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -38,11 +41,18 @@ import org.apache.pekko.util.ByteString;
 public final class GrpcCalls {
     private static final String REFLECTION = "grpc.reflection.v1alpha.ServerReflection";
 
+    /** A request names one symbol or file, and its response repeats it. */
+    private static final int MAX_REFLECTION_REQUEST_BYTES = 4 << 10;
+
+    /** For the responses in one reflection stream, each of which may be a file descriptor. */
+    private static final int REFLECTION_STREAM_BYTES = 64 << 10;
+
     private final MethodTable methods;
     private final CallChain chain;
     private final int maxBytes;
     private final Materializer materializer;
     private final Memory memory;
+    private final Executor inflater;
     private final ClientLimits limits;
     private final Duration patience;
     private final Marshalling marshalling;
@@ -53,7 +63,6 @@ public final class GrpcCalls {
 
     /**
      * @param maxBytes largest message taken
-     * @param memory what requests and answers may hold
      * @param patience for a message to arrive completely
      */
     public GrpcCalls(
@@ -61,7 +70,7 @@ public final class GrpcCalls {
             CallChain chain,
             int maxBytes,
             Materializer materializer,
-            Memory memory,
+            Reads member,
             ClientLimits limits,
             Duration patience) {
         this.patience = patience;
@@ -69,7 +78,8 @@ public final class GrpcCalls {
         this.chain = chain;
         this.maxBytes = maxBytes;
         this.materializer = materializer;
-        this.memory = memory;
+        this.memory = member.memory();
+        this.inflater = member.listExecutor();
         this.limits = limits;
         this.marshalling = new Marshalling(materializer);
         this.reflection =
@@ -78,6 +88,12 @@ public final class GrpcCalls {
 
     private Memory.Share memory(HttpRequest request, Memory.Holder holder) {
         return request.getAttribute(Caller.CONNECTION_MEMORY).orElse(memory).of(holder);
+    }
+
+    private Memory.Reservation reserve(HttpRequest request, Memory.Holder holder, long bytes) {
+        var held = memory(request, holder).reserve();
+        if (!held.tryResize(bytes)) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        return held;
     }
 
     /** The address of the client, for the log. */
@@ -134,15 +150,19 @@ public final class GrpcCalls {
 
     private <Q extends Message> HttpResponse stream(
             Method.Streaming<Q> method, HttpRequest request, GrpcHeaders headers) {
-        var requests = frames(request, headers.encoding(), Long.MAX_VALUE)
+        var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
                 .map(frame -> marshalling.unmarshal(frame, method.requests()));
         return marshalling.marshalStream(method, chain.serve(method, requests, headers.caller()));
     }
 
     /** The handler gets checked frames and none of the client's headers. It would log other failures than its own as errors. */
     private CompletionStage<HttpResponse> reflect(HttpRequest request) {
-        var frames = frames(request, GrpcHeaders.of(request).encoding(), Long.MAX_VALUE)
+        var frames = frames(request, GrpcHeaders.of(request).encoding(), MAX_REFLECTION_REQUEST_BYTES, Long.MAX_VALUE)
                 .mapError(RpcFailure.class, e -> new GrpcServiceException(Marshalling.status(e)));
+        request.getAttribute(Pending.CLOSED).ifPresent(closed -> {
+            var held = reserve(request, Memory.Holder.REPLIES, REFLECTION_STREAM_BYTES);
+            closed.thenRun(held::close);
+        });
         var checked = org.apache.pekko.http.javadsl.model.HttpRequest.POST(
                         request.getUri().path())
                 .withEntity(HttpEntities.createChunked(Answers.GRPC, frames));
@@ -160,15 +180,27 @@ public final class GrpcCalls {
     }
 
     private CompletionStage<ByteString> single(HttpRequest request, String encoding) {
-        if (request.entity() instanceof HttpEntity.Strict strict)
-            return CompletableFuture.completedFuture(Frames.single(strict.data(), encoding, maxBytes));
-        return frames(request, encoding, 1)
+        if (request.entity() instanceof HttpEntity.Strict strict) {
+            if (encoding.equals(GrpcHeaders.IDENTITY))
+                return CompletableFuture.completedFuture(Frames.single(strict.data(), encoding, maxBytes));
+            // A few bytes can take milliseconds to inflate, for which the event loop must not keep other connections
+            // waiting.
+            var held = reserve(request, Memory.Holder.REQUESTS, strict.data().length());
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try (held) {
+                            return Frames.single(strict.data(), encoding, maxBytes);
+                        }
+                    },
+                    inflater);
+        }
+        return frames(request, encoding, maxBytes, 1)
                 .runFold(ByteString.emptyByteString(), ByteString::concat, materializer)
                 .thenApply(frame -> Frames.single(frame, GrpcHeaders.IDENTITY, maxBytes));
     }
 
     /** The messages of a body as uncompressed frames. */
-    private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, long maxMessages) {
+    private Source<ByteString, NotUsed> frames(HttpRequest request, String encoding, int maxBytes, long maxMessages) {
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())

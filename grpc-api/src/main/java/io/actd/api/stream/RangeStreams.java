@@ -32,7 +32,7 @@ public final class RangeStreams {
     public Source<RangeStreamResponse, NotUsed> open(RangeRequest request, Caller caller) {
         var refusal = streamRefusal(request);
         if (refusal != null) return Source.failed(new RpcFailure(refusal));
-        var memory = member.memory().of(Memory.Holder.CALLS).reserve();
+        var memory = caller.memory(Memory.Holder.CALLS, member.memory()).reserve();
         if (!memory.tryResize(request.getSerializedSize()))
             return Source.failed(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
         var fresh = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();

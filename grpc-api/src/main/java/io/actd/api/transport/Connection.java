@@ -31,9 +31,6 @@ final class Connection extends ChannelDuplexHandler {
     /** Nothing is read while more than this waits for the socket. Flow control does not cover headers, pings and resets. */
     private static final long MAX_UNSENT_BYTES = 256 << 10;
 
-    /** A decoder may buffer this much without being counted, so that an ordinary frame never costs the connection. */
-    private static final int UNCOUNTED_BYTES = 32 << 10;
-
     final ClientPort port;
     final Channel channel;
 
@@ -44,6 +41,9 @@ final class Connection extends ChannelDuplexHandler {
 
     /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
     private final Memory.Reservation undecoded;
+
+    /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never costs the connection. */
+    int uncountedBytes = 32 << 10;
 
     private HttpRequest template;
     private long undecodedBytes;
@@ -80,9 +80,14 @@ final class Connection extends ChannelDuplexHandler {
 
     /** A decoder has produced a message, so it no longer buffers the bytes of earlier reads. */
     void onDecoded() {
-        if (undecodedBytes > UNCOUNTED_BYTES) undecoded.tryResize(0);
+        if (undecodedBytes > uncountedBytes) undecoded.tryResize(0);
         undecodedBytes = 0;
         decoded = true;
+    }
+
+    /** A decoder holds this much more than the bytes that it has read. */
+    void addUndecoded(long bytes) {
+        undecodedBytes += bytes;
     }
 
     @Override
@@ -91,7 +96,7 @@ final class Connection extends ChannelDuplexHandler {
         decoded = false;
         context.fireChannelRead(message);
         if (!decoded) undecodedBytes += bytes;
-        if (undecodedBytes > UNCOUNTED_BYTES && channel.isOpen() && !undecoded.tryResize(undecodedBytes))
+        if (undecodedBytes > uncountedBytes && channel.isOpen() && !undecoded.tryResize(undecodedBytes))
             abort(Limit.MEMORY);
         updateReading();
     }

@@ -106,6 +106,10 @@ abstract class Exchange {
         return responded;
     }
 
+    final boolean isStreamingResponse() {
+        return stream != null;
+    }
+
     final boolean isClosed() {
         return closed.isDone();
     }
@@ -320,6 +324,11 @@ abstract class Exchange {
         freeChunk();
         connection.memory.free(headBytes);
         if (stream != null) stream.shutdown();
+        abandon();
+    }
+
+    /** Cancels a call that waits without a time limit, as for a lock. */
+    final void abandon() {
         if (pending != null) pending.abandon();
     }
 

@@ -7,14 +7,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -24,6 +28,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -43,6 +48,11 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** The heap that a decoded message takes, roughly. */
     private static final int MESSAGE_BYTES = 512;
 
+    private static final int FIELD_BYTES = 128;
+
+    /** How long a client that has closed its side of the connection may still get its response. It may as well have left. */
+    private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(5);
+
     private final Connection connection;
 
     /** Messages of pipelined requests. Reading pauses while there are any, so they stem from one read. */
@@ -61,11 +71,24 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     }
 
     static void addTo(ChannelPipeline pipeline, Connection connection) {
+        var handler = new Http1Handler(connection);
         var config = new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES)
-                .setMaxChunkSize(MAX_UNREAD_BYTES);
-        pipeline.addLast(new HttpRequestDecoder(config), new HttpResponseEncoder(), new Http1Handler(connection));
+                .setMaxChunkSize(MAX_UNREAD_BYTES)
+                .setHeadersFactory(handler.counting(DefaultHttpHeadersFactory.headersFactory()))
+                .setTrailersFactory(handler.counting(DefaultHttpHeadersFactory.trailersFactory()));
+        connection.uncountedBytes = 0;
+        connection.channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        pipeline.addLast(new HttpRequestDecoder(config), new HttpResponseEncoder(), handler);
+    }
+
+    /** Netty limits the bytes of a header block, but a short field takes many times its length. */
+    private HttpHeadersFactory counting(DefaultHttpHeadersFactory factory) {
+        return factory.withNameValidator(name -> {
+            connection.addUndecoded(FIELD_BYTES);
+            factory.getNameValidator().validateName(name);
+        });
     }
 
     @Override
@@ -134,9 +157,18 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event != ClientPort.Event.SHUTDOWN) return;
-        closing = true;
-        if (current == null) context.close();
+        if (event == ClientPort.Event.SHUTDOWN) {
+            closing = true;
+            if (current == null) context.close();
+        } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            closing = true;
+            if (current == null || !current.body.isComplete() || current.isStreamingResponse()) {
+                context.close();
+            } else {
+                connection.schedule(connection::abort, HALF_CLOSED_TIMEOUT);
+                current.abandon();
+            }
+        }
     }
 
     @Override
@@ -191,12 +223,14 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
         @Override
         void respond(HttpResponse response) {
             var accepted = response.getAttribute(WebSocketHandler.ACCEPTED);
+            if (accepted.isPresent() && closing) reset();
             if (accepted.isEmpty() || isClosed()) {
                 super.respond(response);
                 return;
             }
             close();
             current = null;
+            context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
             context.pipeline().remove(Http1Handler.this);
             WebSocketHandler.start(connection, request, response, accepted.get());
         }

@@ -62,6 +62,9 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** Requests that the client has reset and the handler still works on, beyond the limit for open streams. */
     private static final int MAX_CANCELLED = 1000;
 
+    /** While the socket is full. */
+    private static final int MAX_UNREAD_PING_ACKS = 100;
+
     /** In the life of a connection. Each one may visit all streams. */
     private static final int MAX_SETTINGS_FRAMES = 1000;
 
@@ -79,6 +82,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     private int unhandled;
     private int settingsFrames;
     private int idleFrames;
+    private int unreadPingAcks;
     private long idleFramesSinceNanos = System.nanoTime();
     private boolean receivedSincePing;
     private @Nullable Future<?> pingTimer;
@@ -199,6 +203,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         // A write fails like this when its stream was reset, which needs no further reset.
         if (outbound && error.error() == Http2Error.STREAM_CLOSED) return;
         super.onStreamError(context, outbound, cause, error);
+        if (!outbound) client.onDecoded();
         // Resets that the client provokes count like those that it sends (CVE-2025-8671). DATA that was in flight is
         // innocent.
         if (!outbound && error.error() != Http2Error.STREAM_CLOSED && isFlood()) onError(context, false, flood());
@@ -298,6 +303,8 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         @Override
         public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
+            unreadPingAcks = context.channel().isWritable() ? 0 : unreadPingAcks + 1;
+            if (unreadPingAcks > MAX_UNREAD_PING_ACKS) throw flood();
             onIdleFrame();
         }
 

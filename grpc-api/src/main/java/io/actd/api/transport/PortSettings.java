@@ -19,18 +19,23 @@ record PortSettings(
         Duration requestTimeout,
         Duration pingInterval,
         Duration pingTimeout) {
-    /** A large heap allows more connections than the setting: one for each so many bytes. */
-    private static final long HEAP_BYTES_PER_CONNECTION = 512 << 10;
+    /** The setting is raised for a large heap, to one connection for each so many bytes. */
+    private static final long MAX_HEAP_BYTES_PER_CONNECTION = 512 << 10;
+
+    /** The setting is lowered for a small heap, because the buffers of an ordinary connection are not counted. */
+    private static final long MIN_HEAP_BYTES_PER_CONNECTION = 40 << 10;
 
     static PortSettings of(Config root, ApiConfig api) {
         var config = root.getConfig("actd.api");
         // Pings are the only traffic of a quiet watch, so the idle timeout must leave room for them.
         var idle = config.getDuration("server.idle-timeout");
         var twoPings = api.pingInterval().multipliedBy(2);
+        long heapBytes = Runtime.getRuntime().maxMemory();
         return new PortSettings(
-                (int) Math.max(
-                        config.getInt("server.max-connections"),
-                        Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION),
+                (int) Math.clamp(
+                        config.getLong("server.max-connections"),
+                        heapBytes / MAX_HEAP_BYTES_PER_CONNECTION,
+                        heapBytes / MIN_HEAP_BYTES_PER_CONNECTION),
                 config.getInt("server.backlog"),
                 api.maxConcurrentStreams(),
                 config.getInt("idle-frames-per-second"),

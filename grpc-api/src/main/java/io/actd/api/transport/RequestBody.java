@@ -2,6 +2,7 @@ package io.actd.api.transport;
 
 import io.actd.api.call.GrpcStatus;
 import io.actd.api.call.RpcFailure;
+import io.actd.api.limit.RequestBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Optional;
@@ -18,14 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The bytes of a request that the handler has not read yet. They count as memory of the connection. */
 final class RequestBody {
-    /** The heap that a chunk takes besides its bytes. */
-    private static final int CHUNK_BYTES = 48;
-
     private final Exchange exchange;
     private final Connection connection;
 
-    private ByteString unread = ByteString.emptyByteString();
-    private long heldBytes;
+    private final RequestBuffer unread;
     private boolean complete;
     private boolean discarding;
 
@@ -35,6 +32,7 @@ final class RequestBody {
     RequestBody(Exchange exchange, Connection connection) {
         this.exchange = exchange;
         this.connection = connection;
+        this.unread = new RequestBuffer(connection.memory);
     }
 
     boolean isComplete() {
@@ -46,7 +44,7 @@ final class RequestBody {
     }
 
     int unreadBytes() {
-        return unread.length();
+        return unread.bytes().length();
     }
 
     /** Copies the bytes. False if there is no memory for them. */
@@ -55,9 +53,9 @@ final class RequestBody {
         if (discarding) {
             exchange.onConsumed(length);
         } else if (length > 0) {
-            if (!connection.memory.tryTake(length + CHUNK_BYTES)) return false;
-            heldBytes += length + CHUNK_BYTES;
-            unread = unread.concat(ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(bytes)));
+            unread.add(ByteString.fromArrayUnsafe(ByteBufUtil.getBytes(bytes)));
+            // The handler takes a complete body at once, unless it reads it as a stream.
+            if (!(last && exchange.isNew()) && !unread.tryReserve(0)) return false;
         }
         complete = last;
         deliver();
@@ -94,17 +92,15 @@ final class RequestBody {
 
     private void deliver() {
         var next = demand;
-        if (next == null || (unread.isEmpty() && !complete && !discarding)) return;
+        if (next == null || (unread.bytes().isEmpty() && !complete && !discarding)) return;
         demand = null;
         if (discarding) next.completeExceptionally(new RpcFailure(GrpcStatus.CLIENT_LEFT));
-        else next.complete(unread.isEmpty() ? Optional.empty() : Optional.of(take()));
+        else next.complete(unread.bytes().isEmpty() ? Optional.empty() : Optional.of(take()));
     }
 
     private ByteString take() {
-        var bytes = unread;
-        unread = ByteString.emptyByteString();
-        connection.memory.free(heldBytes);
-        heldBytes = 0;
+        var bytes = unread.take(unreadBytes());
+        unread.clear();
         if (!bytes.isEmpty()) exchange.onConsumed(bytes.length());
         return bytes;
     }

@@ -1,6 +1,7 @@
 package io.actd.api.transport;
 
 import io.actd.api.metrics.Limit;
+import io.actd.environment.Memory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -19,8 +20,11 @@ import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import java.util.List;
 import java.util.stream.Stream;
@@ -90,7 +94,14 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 Unpooled.EMPTY_BUFFER,
                 request.headers(),
                 EmptyHttpHeaders.INSTANCE);
-        new WebSocketServerHandshaker13(request.uri(), accepted.subprotocol(), false, MAX_FRAME_BYTES)
+        var handshaker =
+                new WebSocketServerHandshaker13(request.uri(), accepted.subprotocol(), false, MAX_FRAME_BYTES) {
+                    @Override
+                    protected WebSocketFrameDecoder newWebsocketDecoder() {
+                        return new FrameDecoder(connection, decoderConfig());
+                    }
+                };
+        handshaker
                 .handshake(connection.channel, full, headers, connection.channel.newPromise())
                 .addListener(done -> {
                     if (done.isSuccess()) handler.run(accepted.flow());
@@ -125,10 +136,11 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
-        connection.onDecoded();
         if (exchange.isClosed() || frame instanceof PongWebSocketFrame) return;
         if (frame instanceof PingWebSocketFrame) {
-            context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+            // RFC 6455 §5.5.3 allows skipping pongs, which a client that does not read could pile up.
+            if (context.channel().isWritable())
+                context.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
         } else if (frame instanceof CloseWebSocketFrame) {
             exchange.close();
             context.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
@@ -147,6 +159,27 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         connection.fail(cause);
+    }
+
+    /** Counts the decoder's buffer, which keeps its size for as long as a byte in it is unread. */
+    private static final class FrameDecoder extends WebSocket13FrameDecoder {
+        private final Connection connection;
+        private final Memory.Reservation buffered;
+
+        FrameDecoder(Connection connection, WebSocketDecoderConfig config) {
+            super(config);
+            this.connection = connection;
+            this.buffered = connection.memory.reserve();
+            connection.channel.closeFuture().addListener(closed -> buffered.close());
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+            connection.onDecoded();
+            super.channelRead(context, message);
+            if (context.channel().isOpen()
+                    && !buffered.tryResize(internalBuffer().capacity())) connection.abort(Limit.MEMORY);
+        }
     }
 
     private static final class FrameExchange extends Exchange {

@@ -199,6 +199,22 @@ class Http1Test {
     }
 
     @Test
+    void clientClosesItsSideAfterTheRequest_getsTheResponse() throws IOException {
+        var put = "{\"key\":\"aGFsZg==\"}";
+        send("POST /v3/kv/put HTTP/1.0\r\nContent-Length: " + put.length() + "\r\n\r\n" + put);
+        socket.shutdownOutput();
+        var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertTrue(response.contains("revision"), response);
+    }
+
+    @Test
+    void incompleteHeadOfShortFields_countsTheirObjects() throws Exception {
+        send("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000));
+        var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+        LiveServer.await("memory", () -> memory.heldBytes() > 100_000);
+    }
+
+    @Test
     void http11WithoutHost_isRejected() throws IOException {
         assertEquals(
                 "HTTP/1.1 400 Bad Request", ask("GET /health HTTP/1.1\r\n\r\n").getFirst());

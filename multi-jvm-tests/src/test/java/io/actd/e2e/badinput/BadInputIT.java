@@ -1,6 +1,7 @@
 package io.actd.e2e.badinput;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -137,20 +138,30 @@ class BadInputIT {
     }
 
     @Test
-    void brokenGrpcFrames_endTheCallOnly() {
+    void brokenGrpcFrames_failOnlyTheirCalls() {
         byte[] put = {0x0a, 0x01, 'k'};
-        for (byte[] frame : List.of(
-                RawHttp2.grpcFrame(0, 0x7fff_ffff, put),
-                RawHttp2.grpcFrame(0, -1, put),
-                RawHttp2.grpcFrame(0, 50, put),
-                RawHttp2.grpcFrame(1, put.length, put),
-                RawHttp2.grpcFrame(77, put.length, put),
-                new byte[] {0, 0},
-                new byte[0])) {
-            try (RawHttp2 client = RawHttp2.connect(server.endpoint())) {
-                client.greet().call(1, PUT, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, frame);
+        int stream = 1;
+        try (RawHttp2 client = RawHttp2.connect(server.endpoint()).greet()) {
+            for (byte[] frame : List.of(
+                    RawHttp2.grpcFrame(0, 0x7fff_ffff, put),
+                    RawHttp2.grpcFrame(0, -1, put),
+                    RawHttp2.grpcFrame(0, 50, put),
+                    RawHttp2.grpcFrame(1, put.length, put),
+                    RawHttp2.grpcFrame(77, put.length, put),
+                    new byte[] {0, 0},
+                    new byte[0])) {
+                client.call(stream, PUT, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, frame);
+                assertFalse(client.receivesMessage(stream));
+                stream += 2;
             }
+            assertServed(client, stream);
         }
+    }
+
+    private static void assertServed(RawHttp2 client, int stream) {
+        byte[] put = RawHttp2.grpcFrame(0, 3, new byte[] {0x0a, 0x01, 'k'});
+        client.call(stream, PUT, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, put);
+        assertTrue(client.receivesMessage(stream));
     }
 
     @Test
@@ -199,7 +210,7 @@ class BadInputIT {
 
     // CVE-2023-44487: requests that are cancelled at once
     @Test
-    void rapidReset_doesNotKeepOthersFromBeingServed() {
+    void burstOfCancelledCalls_leavesThisAndOtherConnectionsUsable() {
         try (RawHttp2 unkind = RawHttp2.connect(server.endpoint());
                 EtcdClient polite = EtcdClient.connect(server.endpoint())) {
             unkind.greet();
@@ -208,6 +219,7 @@ class BadInputIT {
                         .frame(RawHttp2.RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
             }
             polite.put("during", "rapid reset");
+            assertServed(unkind, 4_001);
         }
     }
 

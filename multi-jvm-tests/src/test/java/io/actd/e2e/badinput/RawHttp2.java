@@ -1,6 +1,7 @@
 package io.actd.e2e.badinput;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -94,6 +95,26 @@ final class RawHttp2 implements AutoCloseable {
             assert socket.isConnected();
         }
         return this;
+    }
+
+    /** Reads until the server ends this stream; whether it had data. Throws if the server closes the connection first. */
+    boolean receivesMessage(int stream) {
+        try {
+            socket.setSoTimeout(60_000);
+            var in = new DataInputStream(socket.getInputStream());
+            boolean data = false;
+            while (true) {
+                int lengthAndType = in.readInt();
+                int type = lengthAndType & 0xff;
+                int flags = in.readUnsignedByte();
+                boolean own = in.readInt() == stream;
+                in.skipNBytes(lengthAndType >>> 8);
+                data |= own && type == DATA;
+                if (own && (type == RST_STREAM || (type <= HEADERS && (flags & END_STREAM) != 0))) return data;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Reads until this text has come; false if the server closes the connection or is silent before. */

@@ -155,6 +155,8 @@ final class Listeners {
         var url = shared.getFirst();
         boolean plaintext = !shared.stream().allMatch(Url::secure);
         boolean tls = shared.stream().anyMatch(Url::secure);
+        // Loads the native library now, and not on an event loop.
+        if (tls) security.clients().orElseThrow().clientPort();
         try {
             return binder.bind(new Endpoint(
                     address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
