@@ -7,10 +7,13 @@ import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
 import io.actd.api.metrics.Limit;
+import io.actd.api.rpc.Answers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
@@ -33,7 +36,9 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -52,6 +57,13 @@ import scala.Tuple2;
 final class Http2Handler extends Http2ConnectionHandler {
     private static final HttpProtocol HTTP_2 =
             (HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get();
+
+    /** Those of a gRPC call that has not failed at once. */
+    private static final Http2Headers GRPC_HEADERS = ReadOnlyHttp2Headers.serverHeaders(
+            false,
+            HttpResponseStatus.OK.codeAsText(),
+            HttpHeaderNames.CONTENT_TYPE,
+            AsciiString.cached("application/grpc"));
 
     /** How far a client may send ahead of the handler's reading. */
     private static final int STREAM_WINDOW_BYTES = 256 << 10;
@@ -383,6 +395,10 @@ final class Http2Handler extends Http2ConnectionHandler {
 
         @Override
         ChannelFuture writeHeaders(HttpResponse response, boolean last) {
+            if (!last
+                    && response.entity().getContentType() == Answers.GRPC
+                    && !response.getHeaders().iterator().hasNext())
+                return encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
             var headers = new DefaultHttp2Headers(false)
                     .status(Integer.toString(response.status().intValue()));
             forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));

@@ -1,4 +1,4 @@
-/** The threads that run a member's actors, wait for its sockets and write its log (ADR 10). */
+/** Creates a member's actor system. */
 @NullMarked
 package io.actd.node.dispatch;
 

@@ -26,7 +26,6 @@ import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.dispatch.ActorSystems;
-import io.actd.node.dispatch.Workers;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
@@ -129,8 +128,7 @@ public final class Node {
         var classes = program.classes().orElseGet(Node.class::getClassLoader);
         var settings = Parts.system(config, program.overrides(), classes);
         var setup = ActorSystemSetup.create(
-                BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()),
-                new Workers.Shared());
+                BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
         if (security.peers().isPresent()) {
             var tls = new PeerTls(security.peers().get(), () -> Security.memberHosts(config, opened.getNow(null)));
             setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls));
