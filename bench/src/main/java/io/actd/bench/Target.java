@@ -1,6 +1,8 @@
 package io.actd.bench;
 
 import io.actd.protocol.api.KVGrpc;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +30,7 @@ final class Target implements AutoCloseable {
     final boolean tls;
     private final List<Integer> clientPorts;
     private final Path dataDir;
-    private final List<Process> processes = new ArrayList<>();
-    private final List<ProcessBuilder> commands = new ArrayList<>();
+    private final List<ExternalMember> processes = new ArrayList<>();
     private double startMillis;
     private int leader;
     private boolean hasUsers;
@@ -56,27 +58,19 @@ final class Target implements AutoCloseable {
         var cluster = clientPorts.stream()
                 .map(port -> name + port + "=" + peerUrl(port))
                 .collect(Collectors.joining(","));
+        var launches = new ArrayList<Runnable>();
         for (int port : clientPorts) {
-            var builder = new ProcessBuilder(command);
-            builder.command()
-                    .addAll(List.of(
-                            "--name=" + name + port,
-                            "--data-dir=" + target.dataDir.resolve("data" + port),
-                            "--listen-client-urls=" + target.url(port),
-                            "--advertise-client-urls=" + target.url(port),
-                            "--listen-peer-urls=" + peerUrl(port),
-                            "--initial-advertise-peer-urls=" + peerUrl(port),
-                            "--initial-cluster=" + cluster,
-                            "--quota-backend-bytes=8000000000",
-                            "--log-level=error"));
-            if (tls) builder.command().addAll(certificate(workDir));
-            builder.command().addAll(flags);
-            builder.redirectErrorStream(true)
-                    .redirectOutput(workDir.resolve(name + port + ".log").toFile());
-            target.commands.add(builder);
+            var member = MemberFlags.of(
+                    name + port, target.dataDir.resolve("data" + port), target.url(port), peerUrl(port), cluster);
+            var line = new ArrayList<>(List.of(command, "--quota-backend-bytes=8000000000", "--log-level=error"));
+            line.addAll(MemberFlags.arguments(member));
+            if (tls) line.addAll(certificate(workDir));
+            line.addAll(flags);
+            launches.add(() ->
+                    target.processes.add(new ExternalMember(line, Map.of(), workDir.resolve(name + port + ".log"))));
         }
         try {
-            target.launch();
+            target.launch(() -> launches.forEach(Runnable::run));
         } catch (IOException | InterruptedException | RuntimeException e) {
             target.close();
             throw e;
@@ -84,11 +78,11 @@ final class Target implements AutoCloseable {
         return target;
     }
 
-    private void launch() throws IOException, InterruptedException {
+    private void launch(Runnable startProcesses) throws IOException, InterruptedException {
         // Fails, but loads the client's classes before the measurement begins.
         callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT);
         long begun = System.nanoTime();
-        for (var command : commands) processes.add(command.start());
+        startProcesses.run();
         awaitPort(0);
         while (!tls
                 && callOnce(clientPorts.getFirst(), KVGrpc.getPutMethod(), Workloads.HOT_PUT)
@@ -97,14 +91,14 @@ final class Target implements AutoCloseable {
             pause(POLL_MILLIS);
         }
         startMillis = (System.nanoTime() - begun) / 1e6;
-        for (int i = 1; i < commands.size(); i++) awaitPort(i);
+        for (int i = 1; i < processes.size(); i++) awaitPort(i);
         findLeader();
     }
 
     /** Stops all members, and starts them with their data. */
     void restart() throws IOException, InterruptedException {
-        stop();
-        launch();
+        processes.forEach(ExternalMember::terminate);
+        launch(() -> processes.forEach(ExternalMember::relaunch));
     }
 
     /** The time from the last start of the processes until a Put was answered; with TLS, until a port was open. */
@@ -256,7 +250,7 @@ final class Target implements AutoCloseable {
         return processes.stream().map(Target::residentMib).toList();
     }
 
-    private static long residentMib(Process process) {
+    private static long residentMib(ExternalMember process) {
         return read(process, "status")
                 .lines()
                 .filter(line -> line.startsWith("VmRSS:"))
@@ -264,7 +258,7 @@ final class Target implements AutoCloseable {
                 .sum();
     }
 
-    private static String read(Process process, String file) {
+    private static String read(ExternalMember process, String file) {
         try {
             return Files.readString(Path.of("/proc", Long.toString(process.pid()), file));
         } catch (IOException e) {
@@ -272,22 +266,9 @@ final class Target implements AutoCloseable {
         }
     }
 
-    private void stop() {
-        processes.forEach(Process::destroy);
-        try {
-            for (var process : processes) {
-                if (!process.waitFor(20, TimeUnit.SECONDS))
-                    process.destroyForcibly().waitFor();
-            }
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-        processes.clear();
-    }
-
     @Override
     public void close() throws IOException {
-        stop();
+        processes.forEach(ExternalMember::close);
         List<Path> files;
         try (var walk = Files.walk(dataDir)) {
             files = walk.sorted(Comparator.reverseOrder()).toList();

@@ -10,10 +10,10 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
-import io.actd.testkit.Etcd;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.grpc.MethodDescriptor;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,30 +67,13 @@ class ClusterFaultTest {
 
     private static final class Member implements AutoCloseable {
         final String url;
-        private final ProcessBuilder command;
+        final ExternalMember process;
         private final Store store;
-        private Process process;
 
-        Member(String url, List<String> command, Path log) throws IOException {
+        Member(String url, ExternalMember process) {
             this.url = url;
-            this.command = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            this.process = this.command.start();
+            this.process = process;
             this.store = Store.connect(Settings.of(url).withTimeout(Duration.ofSeconds(2)));
-        }
-
-        void restart() throws IOException {
-            process = command.start();
-        }
-
-        void kill() throws InterruptedException {
-            process.destroyForcibly().waitFor();
-        }
-
-        void signal(String signal) throws IOException, InterruptedException {
-            var kill = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()));
-            assertEquals(0, kill.start().waitFor());
         }
 
         private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
@@ -115,38 +97,25 @@ class ClusterFaultTest {
         }
 
         @Override
-        public void close() throws InterruptedException {
+        public void close() {
             store.close();
-            kill();
+            process.close();
         }
     }
 
-    private void start(Target target) throws IOException {
-        var program = target == Target.ACTD ? System.getProperty("actd.command", "../bin/actd") : Etcd.program("etcd");
+    private void start(Target target) {
         var peers = new ArrayList<String>();
         for (int i = 0; i < 3; i++) peers.add("http://127.0.0.1:" + Ports.free());
         var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);
         for (int i = 0; i < 3; i++) {
             var url = "http://127.0.0.1:" + Ports.free();
-            var command = List.of(
-                    program,
-                    "--name=m" + i,
-                    "--data-dir=" + dir.resolve("m" + i),
-                    "--listen-client-urls=" + url,
-                    "--advertise-client-urls=" + url,
-                    "--listen-peer-urls=" + peers.get(i),
-                    "--initial-advertise-peer-urls=" + peers.get(i),
-                    "--initial-cluster=" + cluster);
-            try {
-                members.add(new Member(url, command, dir.resolve("m" + i + ".log")));
-            } catch (IOException e) {
-                Assumptions.abort("no " + program + " here: " + e.getMessage());
-            }
+            var flags = MemberFlags.of("m" + i, dir.resolve("m" + i), url, peers.get(i), cluster);
+            members.add(new Member(url, target.launch(flags, dir.resolve("m" + i + ".log"))));
         }
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void stop() {
         over = true;
         for (var member : members) member.close();
     }
@@ -234,12 +203,12 @@ class ClusterFaultTest {
         lead(used);
         switch (fault) {
             case REPLACED -> lead(members.get((members.indexOf(used) + 1) % members.size()));
-            case FROZEN -> used.signal("STOP");
-            case KILLED -> used.kill();
+            case FROZEN -> used.process.pause();
+            case KILLED -> used.process.kill9();
         }
         awaitChange(insist(() -> store.put("w/probe", fault.name())));
-        if (fault == Fault.FROZEN) used.signal("CONT");
-        if (fault == Fault.KILLED) used.restart();
+        if (fault == Fault.FROZEN) used.process.resume();
+        if (fault == Fault.KILLED) used.process.relaunch();
         insist(used::status);
     }
 

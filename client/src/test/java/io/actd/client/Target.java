@@ -2,15 +2,12 @@ package io.actd.client;
 
 import io.actd.node.Actd;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
-import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
 /** The servers for tests of the client: a member of actd in this JVM, and a process of etcd. */
 public enum Target {
@@ -18,11 +15,11 @@ public enum Target {
     ETCD;
 
     /** A running server. */
-    public interface Server extends AutoCloseable {
-        String url();
-
+    public record Server(String url, AutoCloseable member) implements AutoCloseable {
         @Override
-        void close() throws Exception;
+        public void close() throws Exception {
+            member.close();
+        }
     }
 
     public Server start(Path dir) throws Exception {
@@ -31,61 +28,20 @@ public enum Target {
 
     /** @param flags further flags, besides those for URLs, directory and name */
     public Server start(Path dir, String url, Map<String, String> flags) throws Exception {
-        String peer = "http://127.0.0.1:" + Ports.free();
-        var all = new HashMap<>(Map.of(
-                "name", "m1",
-                "data-dir", dir.resolve("m1").toString(),
-                "listen-client-urls", url,
-                "advertise-client-urls", url,
-                "listen-peer-urls", peer,
-                "initial-advertise-peer-urls", peer,
-                "initial-cluster", "m1=" + peer));
+        var all = MemberFlags.of("m1", dir.resolve("m1"), url, "http://127.0.0.1:" + Ports.free());
         all.putAll(flags);
-        return this == ACTD ? actd(url, all) : etcd(url, all, dir);
+        return new Server(
+                url,
+                this == ACTD
+                        ? Actd.start(all)
+                        : launch(all, dir.resolve("etcd.log")).awaitReady());
     }
 
-    private static Server actd(String url, Map<String, String> flags) throws Exception {
-        var member = Actd.start(flags);
-        return new Server() {
-            @Override
-            public String url() {
-                return url;
-            }
-
-            @Override
-            public void close() {
-                member.close();
-            }
-        };
-    }
-
-    private static Server etcd(String url, Map<String, String> flags, Path dir) throws Exception {
-        var command = new ArrayList<>(List.of(Etcd.program("etcd")));
-        flags.forEach((name, value) -> command.add("--" + name + "=" + value));
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("etcd.log").toFile())
-                .start();
-        while (process.isAlive() && !answers(url)) LockSupport.parkNanos(1_000_000);
-        return new Server() {
-            @Override
-            public String url() {
-                return url;
-            }
-
-            @Override
-            public void close() throws InterruptedException {
-                process.destroyForcibly().waitFor();
-            }
-        };
-    }
-
-    private static boolean answers(String url) {
-        var place = java.net.URI.create(url);
-        try (var socket = new Socket(place.getHost(), place.getPort())) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
+    /** Starts a process, also for actd, without waiting. */
+    ExternalMember launch(Map<String, String> flags, Path logFile) {
+        var command = new ArrayList<String>();
+        command.add(this == ACTD ? System.getProperty("actd.command", "../bin/actd") : Etcd.program("etcd"));
+        command.addAll(MemberFlags.arguments(flags));
+        return new ExternalMember(command, Map.of(), logFile);
     }
 }

@@ -1,48 +1,35 @@
 package io.actd.junit5;
 
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 
 /** A process of etcd in the place of a member, for {@code -Dactd.etcd=PATH}. */
 final class EtcdProcess implements Server {
-    private static final Duration START = Duration.ofMinutes(1);
     private static final int PAGE_MILLIS = 1000;
 
     private final String url = "http://127.0.0.1:" + Ports.free();
-    private final Process process;
+    private final ExternalMember process;
     private volatile boolean frozen;
 
     /** Returns when it serves clients. */
     EtcdProcess(String program, Map<String, String> flags) throws IOException {
         var command = new ArrayList<>(List.of(program));
-        flags.forEach(
-                (name, value) -> command.add("--" + name + "=" + (name.equals("listen-client-urls") ? url : value)));
-        var log = Path.of(flags.get("data-dir") + ".log");
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-        long deadline = System.nanoTime() + START.toNanos();
-        while (!shows("/health", "true")) {
-            if (!process.isAlive() || System.nanoTime() - deadline > 0) {
-                close();
-                throw new IOException("etcd did not start: " + Files.readString(log));
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
+        command.addAll(MemberFlags.arguments(flags));
+        command.add("--listen-client-urls=" + url);
+        process = new ExternalMember(command, Map.of(), Path.of(flags.get("data-dir") + ".log"));
+        if (!process.awaitReadyOrExit())
+            throw new IOException("etcd did not start: " + process.log().tail(30));
     }
 
     private boolean shows(String path, String text) {
@@ -70,14 +57,7 @@ final class EtcdProcess implements Server {
     @Override
     public void cutOff(boolean cut) {
         frozen = cut;
-        try {
-            new ProcessBuilder("sh", "-c", (cut ? "kill -STOP " : "kill -CONT ") + process.pid())
-                    .start()
-                    .onExit()
-                    .join();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        process.signal(cut ? "STOP" : "CONT");
     }
 
     @Override
@@ -87,6 +67,6 @@ final class EtcdProcess implements Server {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
-import io.actd.e2e.server.LogLines;
 import io.actd.e2e.server.Target;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.LogLines;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;

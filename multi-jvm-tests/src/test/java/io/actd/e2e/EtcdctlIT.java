@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.e2e.client.Await;
 import io.actd.e2e.server.Command;
-import io.actd.e2e.server.LogLines;
 import io.actd.e2e.server.ServerProcess;
 import io.actd.e2e.server.Servers;
 import io.actd.e2e.server.Target;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -120,16 +120,6 @@ class MovingIT {
         return txn.build();
     }
 
-    /** Members m1, m2… on free ports, not started. */
-    private List<ServerConfig> cluster(Target target, int size) {
-        var configs = new ArrayList<ServerConfig>();
-        for (int i = 0; i < size; i++) configs.add(servers.configure(target));
-        var all = new ArrayList<String>();
-        for (var config : configs) all.add("m" + (all.size() + 1) + "=" + config.peerUrl());
-        for (int i = 0; i < size; i++) configs.set(i, configs.get(i).in(String.join(",", all), "m" + (i + 1)));
-        return configs;
-    }
-
     private List<ServerProcess> start(List<ServerConfig> configs) {
         var members = configs.stream().map(servers::launch).collect(Collectors.toList());
         members.forEach(ServerProcess::awaitReady);
@@ -149,7 +139,7 @@ class MovingIT {
 
     @Test
     void clusterOfEtcd_becomesOneOfActd_andOneOfEtcdAgain() throws Exception {
-        var etcd = cluster(Target.ETCD, 3);
+        var etcd = servers.configureCluster(Target.ETCD, 3);
         var members = start(etcd);
         fill(members.getFirst(), KEYS);
         Members.awaitEqualHashes(members);
@@ -202,13 +192,13 @@ class MovingIT {
         var before = Contents.of(first);
 
         // Only one member starts from the snapshot. The others get all data from it.
-        var actd = cluster(Target.ACTD, 3);
+        var actd = servers.configureCluster(Target.ACTD, 3);
         actdutl(restore(snapshot(first), actd.get(1)).toArray());
         var members = start(actd);
         Members.awaitEqualHashes(members);
         for (var member : members) assertEquals(before, Contents.of(member));
 
-        var etcd = cluster(Target.ETCD, 1).getFirst();
+        var etcd = servers.configureCluster(Target.ETCD, 1).getFirst();
         run(
                 Etcd.program("etcdutl"),
                 Map.of(),

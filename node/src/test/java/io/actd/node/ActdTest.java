@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.run.StartException;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -47,14 +48,7 @@ class ActdTest {
     }
 
     private Map<String, String> flags(String name, String peer, String cluster) {
-        return Map.of(
-                "name", name,
-                "data-dir", dir.resolve(name).toString(),
-                "listen-client-urls", FREE,
-                "advertise-client-urls", FREE,
-                "listen-peer-urls", peer,
-                "initial-advertise-peer-urls", peer,
-                "initial-cluster", cluster);
+        return MemberFlags.of(name, dir.resolve(name), FREE, peer, cluster);
     }
 
     private List<Actd> startThree() throws Exception {

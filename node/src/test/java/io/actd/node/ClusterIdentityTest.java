@@ -14,6 +14,7 @@ import io.actd.environment.SystemDisk;
 import io.actd.identity.Marker;
 import io.actd.node.run.StartException;
 import io.actd.testkit.Authority;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -22,7 +23,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -176,16 +176,10 @@ class ClusterIdentityTest {
 
     /** The flags of the member's first start, and more as pairs of name and value. */
     private Map<String, String> flags(int member, String... more) {
-        var flags = new HashMap<>(Map.of(
-                "name", "m" + member,
-                "data-dir", dir.resolve("m" + member).toString(),
-                "listen-client-urls", clientUrl(member),
-                "advertise-client-urls", clientUrl(member),
-                "listen-peer-urls", peerUrl(member),
-                "initial-advertise-peer-urls", peerUrl(member),
-                "initial-cluster", cluster(member + 1),
-                "initial-cluster-state", member == 0 ? "new" : "existing",
-                "strict-reconfig-check", "false"));
+        var flags = MemberFlags.of(
+                "m" + member, dir.resolve("m" + member), clientUrl(member), peerUrl(member), cluster(member + 1));
+        flags.put("initial-cluster-state", member == 0 ? "new" : "existing");
+        flags.put("strict-reconfig-check", "false");
         if (peerTls) {
             flags.put("peer-cert-file", dir.resolve("m" + member + ".crt").toString());
             flags.put("peer-key-file", dir.resolve("m" + member + ".key").toString());

@@ -1,9 +1,9 @@
 package io.actd.ctl.remote;
 
 import io.actd.node.Actd;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** Starts members on free ports, for tests that run at the same time. */
 final class Server {
@@ -19,18 +19,6 @@ final class Server {
 
     /** Starts a member in a new or an existing data directory. */
     static Actd start(Path dataDir, String clientUrl, String peers) throws Exception {
-        return Actd.start(Map.of(
-                "data-dir",
-                dataDir.toString(),
-                "listen-client-urls",
-                clientUrl,
-                "advertise-client-urls",
-                clientUrl,
-                "listen-peer-urls",
-                peers,
-                "initial-advertise-peer-urls",
-                peers,
-                "initial-cluster",
-                "default=" + peers));
+        return Actd.start(MemberFlags.of("default", dataDir, clientUrl, peers));
     }
 }

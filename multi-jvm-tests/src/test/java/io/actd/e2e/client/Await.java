@@ -1,19 +1,17 @@
 package io.actd.e2e.client;
 
+import io.actd.testkit.Polling;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for a condition by checking it often. If it never holds, the failure names it. */
 public final class Await {
     private static final Set<Status.Code> NOT_NOW = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
-    private static final long LOOK_AGAIN_NANOS = 2_000_000;
-    private static final long LOOK_SELDOM_NANOS = 100_000_000;
 
     private Await() {}
 
@@ -24,12 +22,12 @@ public final class Await {
 
     /** Returns the first value the supplier gives. */
     public static <T> T value(String what, Duration timeout, Supplier<Optional<T>> value) {
-        return value(what, timeout, LOOK_AGAIN_NANOS, value);
+        return Polling.await(what, timeout, value);
     }
 
     /** Like {@link #value}, but asks only ten times a second: for conditions that are expensive to check. */
     public static <T> T seldom(String what, Duration timeout, Supplier<Optional<T>> value) {
-        return value(what, timeout, LOOK_SELDOM_NANOS, value);
+        return Polling.await(what, timeout, Duration.ofMillis(100), value);
     }
 
     /**
@@ -49,19 +47,5 @@ public final class Await {
                 return Optional.empty();
             }
         });
-    }
-
-    private static <T> T value(String what, Duration timeout, long pauseNanos, Supplier<Optional<T>> value) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            Optional<T> found = value.get();
-            if (found.isPresent()) {
-                return found.get();
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain for: " + what);
-            }
-            LockSupport.parkNanos(pauseNanos);
-        }
     }
 }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -111,14 +110,9 @@ final class Ensemble implements AutoCloseable {
         for (int i = 1; i <= settings.size(); i++) {
             configs.add(configure("m" + i));
         }
-        String cluster = configs.stream()
-                .map(config -> config.name() + "=" + config.peerUrl())
-                .collect(Collectors.joining(","));
         List<String> all = new ArrayList<>(List.of("--initial-cluster-token", TOKEN, PROGRESS));
         all.addAll(settings.flags());
-        for (ServerConfig config : configs) {
-            start(config.in(cluster, config.name(), all.toArray(String[]::new)));
-        }
+        ServerConfig.cluster(configs, all.toArray(String[]::new)).forEach(this::start);
     }
 
     /** Chooses the ports and the directory of a member, and starts its proxy if it needs one. */

@@ -8,7 +8,6 @@ import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,19 +42,9 @@ public final class Members {
     }
 
     private static Members launch(Servers servers, Map<String, String> environment, int size, String... flags) {
-        List<ServerConfig> configs = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            configs.add(servers.configure(Target.underTest()).withEnvironment(environment));
-        }
-        List<String> urls = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            urls.add("m" + (i + 1) + "=" + configs.get(i).peerUrl());
-        }
-        List<ServerProcess> members = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            members.add(servers.launch(configs.get(i).in(String.join(",", urls), "m" + (i + 1), flags)));
-        }
-        return new Members(members);
+        return new Members(servers.configureCluster(Target.underTest(), size, flags).stream()
+                .map(config -> servers.launch(config.withEnvironment(environment)))
+                .toList());
     }
 
     /** All members, in the order of their names. */

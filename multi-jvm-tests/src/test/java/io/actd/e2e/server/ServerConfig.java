@@ -1,10 +1,12 @@
 package io.actd.e2e.server;
 
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,16 @@ public record ServerConfig(
         int[] ports = Ports.free(2);
         Address address = new Address("127.0.0.1", ports[0], ports[1], ports[1]);
         return new ServerConfig(target, "default", "", dataDir, address, List.of(extraFlags), Map.of(), List.of());
+    }
+
+    /** The same servers, each with an {@code --initial-cluster} that names them all. These flags replace their extra flags. */
+    public static List<ServerConfig> cluster(List<ServerConfig> members, String... flags) {
+        String cluster = members.stream()
+                .map(member -> member.name() + "=" + member.peerUrl())
+                .collect(Collectors.joining(","));
+        return members.stream()
+                .map(member -> member.in(cluster, member.name(), flags))
+                .toList();
     }
 
     /** The same server with this name in this cluster. These flags replace its extra flags. */
@@ -114,11 +126,11 @@ public record ServerConfig(
         List<String> words = new ArrayList<>(List.of("env", "--default-signal=INT,TERM"));
         words.addAll(launcher);
         words.addAll(target.command());
-        words.addAll(List.of("--name", name, "--data-dir", dataDir.toString()));
-        words.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
-        words.addAll(List.of("--listen-peer-urls", listen, "--initial-advertise-peer-urls", peerUrl()));
         String cluster = initialCluster.isEmpty() ? name + "=" + peerUrl() : initialCluster;
-        words.addAll(List.of("--initial-cluster", cluster, "--logger", "zap"));
+        var flags = MemberFlags.of(name, dataDir, client, peerUrl(), cluster);
+        flags.put("listen-peer-urls", listen);
+        flags.put("logger", "zap");
+        words.addAll(MemberFlags.arguments(flags));
         words.addAll(extraFlags);
         return words;
     }

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -45,9 +46,17 @@ public final class Servers
         return ServerConfig.onFreePorts(target, newDirectory().resolve("data"), extraFlags);
     }
 
+    /** The settings of a new cluster of members {@code m1}, {@code m2}… */
+    public List<ServerConfig> configureCluster(Target target, int size, String... flags) {
+        var configs = IntStream.rangeClosed(1, size)
+                .mapToObj(i -> configure(target).in("", "m" + i))
+                .toList();
+        return ServerConfig.cluster(configs, flags);
+    }
+
     /** Starts a server without waiting for it. */
     public ServerProcess launch(ServerConfig config) {
-        ServerProcess server = ServerProcess.launch(config, newDirectory().resolve("server.log"));
+        ServerProcess server = new ServerProcess(config, newDirectory().resolve("server.log"));
         servers.add(server);
         return server;
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
+import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,24 +27,10 @@ class ReadinessTest {
 
     @Test
     void leaderWithClosedClientPort_isAliveButNotReady(@TempDir Path dir) throws Exception {
-        var peer = freeUrl();
-        var config = NodeConfig.parse(Map.of(
-                "data-dir",
-                dir.toString(),
-                "listen-client-urls",
-                "http://127.0.0.1:0",
-                "advertise-client-urls",
-                "http://127.0.0.1:0",
-                "listen-peer-urls",
-                peer,
-                "initial-advertise-peer-urls",
-                peer,
-                "initial-cluster",
-                "default=" + peer,
-                "listen-metrics-urls",
-                metrics,
-                "listen-management-urls",
-                management));
+        var flags = MemberFlags.of("default", dir, "http://127.0.0.1:0", freeUrl());
+        flags.put("listen-metrics-urls", metrics);
+        flags.put("listen-management-urls", management);
+        var config = NodeConfig.parse(flags);
         var beforeServing = new ArrayList<String>();
         var node = Node.start(config, new Failpoints(), new Program() {
             @Override

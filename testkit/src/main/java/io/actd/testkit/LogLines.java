@@ -1,6 +1,5 @@
-package io.actd.e2e.server;
+package io.actd.testkit;
 
-import io.actd.e2e.client.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -72,7 +71,7 @@ public final class LogLines {
 
     /** Waits until a line contains the text, or fails. */
     public String await(String text, Duration timeout) {
-        return Await.value("log line with " + text, timeout, () -> find(line -> line.contains(text)));
+        return Polling.await("log line with " + text, timeout, () -> find(line -> line.contains(text)));
     }
 
     /** The last lines, for a failure message. */

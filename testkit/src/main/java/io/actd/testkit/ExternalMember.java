@@ -1,0 +1,188 @@
+package io.actd.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A process of actd or etcd that can be stopped and started again with the same command line.
+ *
+ * <p>No process outlives the test JVM: a shutdown hook kills those that still run.
+ */
+public class ExternalMember implements AutoCloseable {
+    /** The exit code of a process killed by SIGKILL. */
+    public static final int KILLED = 128 + 9;
+
+    /** A busy machine may need more. */
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 180));
+
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<ExternalMember> RUNNING = ConcurrentHashMap.newKeySet();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> RUNNING.forEach(ExternalMember::kill9)));
+    }
+
+    private final ProcessBuilder command;
+    private final Path logFile;
+    private Process process;
+    private LogLines log;
+
+    /**
+     * Starts the program without waiting, also for tests in which it must refuse to start.
+     *
+     * @param environment variables in addition to those of this JVM
+     * @param logFile receives the output of all runs
+     */
+    @SuppressWarnings("this-escape") // the shutdown hook uses only the fields of this class
+    public ExternalMember(List<String> commandLine, Map<String, String> environment, Path logFile) {
+        this.command = new ProcessBuilder(commandLine)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
+        this.command.environment().putAll(environment);
+        this.logFile = logFile;
+        this.log = LogLines.behind(logFile);
+        this.process = launch();
+        RUNNING.add(this);
+    }
+
+    private Process launch() {
+        try {
+            return command.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits for the log line that says that it serves clients. Fails with the last log lines if the process exits first. */
+    public ExternalMember awaitReady() {
+        if (!awaitReadyOrExit()) {
+            throw new AssertionError("server ended with " + process.exitValue() + ":\n" + log.tail(30));
+        }
+        return this;
+    }
+
+    private static boolean saysReady(String line) {
+        return line.contains("serving client traffic"); // the last log line of a start, spec OP-31
+    }
+
+    /** Starts the stopped server again without waiting. */
+    public void relaunch() {
+        if (process.isAlive()) {
+            throw new IllegalStateException("still running");
+        }
+        log = LogLines.behind(logFile);
+        process = launch();
+    }
+
+    /** Kills the process and its children with SIGKILL; returns the exit code. */
+    public int kill9() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        return awaitExit();
+    }
+
+    /** Stops the process with SIGTERM and waits for its end; returns the exit code. */
+    public int terminate() {
+        signal("TERM");
+        return awaitExit();
+    }
+
+    /** Sends a signal by name, such as {@code STOP}, {@code CONT}, {@code INT}. */
+    public void signal(String name) {
+        try {
+            int code = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                    .start()
+                    .waitFor();
+            if (code != 0) {
+                throw new IllegalStateException("kill -" + name + " failed: " + code);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Pauses the process with SIGSTOP; returns once it is paused. */
+    public void pause() {
+        signal("STOP");
+        Polling.await(
+                "process " + pid() + " is stopped",
+                EXIT_TIMEOUT,
+                () -> isStopped() ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Reads the state from Linux' process table, where it comes after the name in parentheses. */
+    private boolean isStopped() {
+        try {
+            String line = Files.readString(Path.of("/proc/" + pid() + "/stat"));
+            return line.startsWith("T", line.lastIndexOf(')') + 2);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Lets a paused process go on. */
+    public void resume() {
+        signal("CONT");
+    }
+
+    /** Waits for the end of the process; returns its exit code, 128 + n for signal n. */
+    public int awaitExit() {
+        try {
+            if (!process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError("server does not end:\n" + log.tail(30));
+            }
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+        return process.exitValue();
+    }
+
+    /** Waits until the server is ready (true) or has ended (false). */
+    public boolean awaitReadyOrExit() {
+        return Polling.await("server ready or ended, see " + logFile, READY_TIMEOUT, () -> {
+            if (log.find(ExternalMember::saysReady).isPresent()) {
+                return Optional.of(true);
+            }
+            return process.isAlive() ? Optional.empty() : Optional.of(false);
+        });
+    }
+
+    /** Whether the process runs. */
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** The process id of the current or last run. */
+    public long pid() {
+        return process.pid();
+    }
+
+    /** The output of the current or last run. */
+    public LogLines log() {
+        return log;
+    }
+
+    /** The file with the output of all runs. */
+    public Path logFile() {
+        return logFile;
+    }
+
+    @Override
+    public void close() {
+        if (process.isAlive()) {
+            kill9();
+        }
+        RUNNING.remove(this);
+    }
+}

@@ -1,0 +1,29 @@
+package io.actd.testkit;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Waits for a condition by checking it repeatedly. */
+public final class Polling {
+    private Polling() {}
+
+    /** As below, every two milliseconds. */
+    public static <T> T await(String what, Duration timeout, Supplier<Optional<T>> value) {
+        return await(what, timeout, Duration.ofMillis(2), value);
+    }
+
+    /** Returns the first value that the supplier gives; throws an {@link AssertionError} that names it after the timeout. */
+    public static <T> T await(String what, Duration timeout, Duration interval, Supplier<Optional<T>> value) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            Optional<T> found = value.get();
+            if (found.isPresent()) return found.get();
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain for: " + what);
+            }
+            LockSupport.parkNanos(interval.toNanos());
+        }
+    }
+}
