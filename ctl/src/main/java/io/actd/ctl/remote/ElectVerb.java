@@ -1,13 +1,12 @@
 package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
-import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeRequest.SortOrder;
-import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.WatchCreateRequest;
-import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.election.CampaignRequest;
+import io.actd.protocol.election.CampaignResponse;
+import io.actd.protocol.election.LeaderRequest;
+import io.actd.protocol.election.LeaderResponse;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,14 +28,22 @@ final class ElectVerb extends Verb {
         if (words.size() == 1 && !listen) throw bad("no proposal argument but -l not set");
         requireFormat("simple", "json", "protobuf", "fields");
         if (listen) {
-            while (true) follow();
+            observe();
+            throw Failure.error("elect: observer lost");
         }
-        var line = new Line(remote(), words.get(0), words.get(1), TTL_SECONDS);
-        var leads = LockVerb.leaveWhenInterrupted(line, remote());
-        line.awaitTurn();
+        var session = new Session(remote(), TTL_SECONDS);
+        var leads = LockVerb.leaveWhenInterrupted(session, remote());
+        var request = CampaignRequest.newBuilder()
+                .setName(bytes(words.get(0)))
+                .setValue(bytes(words.get(1)))
+                .setLease(session.lease())
+                .build();
+        var elected =
+                remote().call("v3electionpb.Election/Campaign", request, CampaignResponse.parser(), Duration.ZERO);
+        var own = session.read(elected.getLeader().getKey());
         leads.set(true);
-        shown(line.own());
-        line.awaitExpiry();
+        shown(own);
+        session.awaitExpiry();
         throw Failure.error("elect: session expired");
     }
 
@@ -47,32 +54,19 @@ final class ElectVerb extends Verb {
         flush();
     }
 
-    /** Prints the present leader and waits until it stops leading; without a leader it waits for a change. */
-    private void follow() {
-        var prefix = bytes(words.getFirst() + "/");
-        var oldest = RangeRequest.newBuilder()
-                .setKey(prefix)
-                .setRangeEnd(prefixEnd(prefix))
-                .setSortTarget(SortTarget.CREATE)
-                .setSortOrder(SortOrder.ASCEND)
-                .setLimit(1)
-                .build();
-        var found = ask("KV/Range", oldest, RangeResponse.parser());
-        long next = found.getHeader().getRevision() + 1;
-        if (found.getKvsCount() > 0) {
-            shown(found);
-            Line.awaitDeletion(remote(), next, found.getKvs(0).getKey());
-            return;
-        }
-        try (var stream = remote().stream("Watch/Watch")) {
-            var create = WatchCreateRequest.newBuilder()
-                    .setKey(prefix)
-                    .setRangeEnd(prefixEnd(prefix))
-                    .setStartRevision(next);
-            stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
-            for (var answer = stream.next(WatchResponse.parser(), Long.MAX_VALUE);
-                    answer != null && answer.getEventsCount() == 0 && !answer.getCanceled();
-                    answer = stream.next(WatchResponse.parser(), Long.MAX_VALUE)) {}
+    /** Prints each leader and each of its proposals, until the server closes the stream. */
+    private void observe() {
+        try (var stream = remote().stream("v3electionpb.Election/Observe")) {
+            stream.send(
+                    LeaderRequest.newBuilder().setName(bytes(words.getFirst())).build(), true);
+            while (true) {
+                var leader = stream.next(LeaderResponse.parser(), Long.MAX_VALUE);
+                if (leader == null) return;
+                shown(RangeResponse.newBuilder()
+                        .setHeader(leader.getHeader())
+                        .addKvs(leader.getKv())
+                        .build());
+            }
         }
     }
 }

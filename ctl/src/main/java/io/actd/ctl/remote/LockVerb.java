@@ -2,7 +2,13 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
+import io.actd.protocol.lock.LockRequest;
+import io.actd.protocol.lock.LockResponse;
+import io.actd.protocol.lock.UnlockRequest;
+import io.actd.protocol.lock.UnlockResponse;
+import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,25 +32,30 @@ final class LockVerb extends Verb {
     int run() {
         if (words.isEmpty()) throw bad("lock takes a lock name argument and an optional command to execute");
         requireFormat("simple", "json", "protobuf", "fields");
-        var line = new Line(remote(), words.getFirst(), "", ttlSeconds);
-        var held = leaveWhenInterrupted(line, remote());
-        line.awaitTurn();
+        var session = new Session(remote(), ttlSeconds);
+        var held = leaveWhenInterrupted(session, remote());
+        var request = LockRequest.newBuilder()
+                .setName(bytes(words.getFirst()))
+                .setLease(session.lease())
+                .build();
+        var own = session.read(remote().call("v3lockpb.Lock/Lock", request, LockResponse.parser(), Duration.ZERO)
+                .getKey());
         held.set(true);
-        if (words.size() > 1) return execute(line);
+        if (words.size() > 1) return execute(own.getKvs(0));
         var shown = new GetVerb();
         shown.spec = spec;
-        shown.print(line.own());
+        shown.print(own);
         flush();
-        line.awaitExpiry();
+        session.awaitExpiry();
         throw Failure.error("session expired");
     }
 
     /** Leaves the queue when the tool is interrupted. If it holds the lock or leads by then, the exit status is 0. */
-    static AtomicBoolean leaveWhenInterrupted(Line line, Remote remote) {
+    static AtomicBoolean leaveWhenInterrupted(Session session, Remote remote) {
         var held = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try (var own = new Remote(remote.settings())) {
-                line.closeBy(own);
+                session.closeBy(own);
             } catch (RuntimeException e) {
                 // others get the lock when the lease expires
             }
@@ -53,17 +64,24 @@ final class LockVerb extends Verb {
         return held;
     }
 
-    private int execute(Line line) {
+    private void unlock(KeyValue lock) {
+        ask(
+                "v3lockpb.Lock/Unlock",
+                UnlockRequest.newBuilder().setKey(lock.getKey()).build(),
+                UnlockResponse.parser());
+    }
+
+    private int execute(KeyValue lock) {
         try {
             var process = new ProcessBuilder(words.subList(1, words.size())).inheritIO();
-            process.environment().put("ETCD_LOCK_KEY", line.key().toStringUtf8());
-            process.environment().put("ETCD_LOCK_REV", Long.toString(line.revision()));
+            process.environment().put("ETCD_LOCK_KEY", lock.getKey().toStringUtf8());
+            process.environment().put("ETCD_LOCK_REV", Long.toString(lock.getCreateRevision()));
             int code = process.start().waitFor();
-            line.leave();
+            unlock(lock);
             if (code != 0) complain("Error: exit status " + code);
             return code > BY_SIGNAL ? 255 : code;
         } catch (IOException e) {
-            line.leave();
+            unlock(lock);
             throw Failure.error(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             throw Failure.error("interrupted");
