@@ -39,14 +39,11 @@ run() {
     [ ! -t 2 ] || terminal=-Dactd.terminal=true
     [ ! -t 1 ] || terminal="$terminal -Dactd.screen=true"
 
-    # Nobody watches the JVM of a tool. At the address it was made for, the cache needs no changes.
-    quick=-XX:-UsePerfData
-    [ "$jdk_feature" -lt 25 ] || quick="$quick -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
     # Short commands end before the optimising compiler would help.
     short=-XX:TieredStopAtLevel=1
     case " $* " in *" snapshot "* | *" backup "* | *" import "* | *" export "*) short= ;; esac
 
     # shellcheck disable=SC2086
-    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $quick $short \
+    exec "$jdk/bin/java" $quiet --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC $short \
         $terminal ${cache:+"$cache"} ${ACTD_JAVA_OPTS-} -cp "${jars#:}" "$main" "$@"
 }

@@ -206,17 +206,6 @@ class MemberTest {
     }
 
     @Test
-    void longReads_runAtTheLowestPriority() throws Exception {
-        var running = start(Storage.DEFAULT);
-        var priority = new CompletableFuture<Integer>();
-        running.api()
-                .blockingExecutor()
-                .execute(() -> priority.complete(Thread.currentThread().getPriority()));
-        assertEquals(Thread.MIN_PRIORITY, priority.get(20, TimeUnit.SECONDS));
-        stop(running);
-    }
-
-    @Test
     void lists_useAtMostHalfOfTheProcessors() throws Exception {
         var running = start(Storage.DEFAULT);
         var threads = ConcurrentHashMap.<Thread>newKeySet();

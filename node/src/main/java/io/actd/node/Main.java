@@ -118,7 +118,6 @@ public final class Main {
                     .arm(failpoints);
         Node.start(config, failpoints, PROCESS);
         Systemd.notifyReady();
-        SpareMemory.watch();
         return RUNNING;
     }
 
