@@ -19,6 +19,7 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency> <!-- reads private keys -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -52,6 +53,7 @@
                 <relocation><pattern>io.grpc</pattern><shadedPattern>io.actd.client.shaded.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.actd.client.shaded.perfmark</shadedPattern></relocation>
                 <relocation><pattern>com.google</pattern><shadedPattern>io.actd.client.shaded.google</shadedPattern></relocation>
+                <relocation><pattern>org.bouncycastle</pattern><shadedPattern>io.actd.client.shaded.bouncycastle</shadedPattern></relocation>
               </relocations>
               <transformers><transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/></transformers>
               <filters>
@@ -72,6 +74,17 @@
                   <!-- gRPC finds these by name. -->
                   <artifact>io.grpc:grpc-core</artifact>
                   <includes><include>io/grpc/**</include><include>META-INF/services/**</include></includes>
+                </filter>
+                <filter>
+                  <!-- The JDK does the cryptography, and the signatures do not cover this jar. -->
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                    <exclude>**/*.properties</exclude>
+                    <exclude>org/bouncycastle/crypto/**</exclude>
+                    <exclude>org/bouncycastle/jcajce/provider/**</exclude>
+                    <exclude>org/bouncycastle/pqc/**</exclude>
+                  </excludes>
                 </filter>
               </filters>
             </configuration>
