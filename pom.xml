@@ -24,7 +24,6 @@
     <module>pekko</module>
     <module>pekko-persistence</module>
     <module>examples</module>
-    <module>ctl/picocli</module>
     <module>ctl</module>
     <module>checkers</module>
     <module>simulation</module>
@@ -103,7 +102,6 @@
       <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-picocli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId><version>${project.version}</version></dependency>
 

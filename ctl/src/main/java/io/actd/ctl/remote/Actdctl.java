@@ -1,7 +1,8 @@
 package io.actd.ctl.remote;
 
+import static picocli.CommandLine.ScopeType.INHERIT;
+
 import io.actd.ctl.cli.Completion;
-import io.actd.ctl.cli.Declaration;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Help;
 import io.actd.ctl.cli.Manual;
@@ -28,11 +29,21 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The tool for running servers, with the flags of all its commands (spec ctl.md §1.1). */
+@Command(
+        name = "actdctl",
+        description = {
+            "Reads, writes and administers actd and etcd.",
+            "",
+            "\"actdctl options\" lists the flags all commands know, such as --endpoints. They can also be set as ETCDCTL_FLAG."
+        },
+        synopsisSubcommandLabel = "COMMAND")
 public final class Actdctl implements Runnable {
     private static final String ENVIRONMENT = "ETCDCTL_";
 
@@ -43,9 +54,9 @@ public final class Actdctl implements Runnable {
     private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "man");
 
     static {
-        COMMANDS.put("get", () -> new GetVerb().command());
-        COMMANDS.put("put", () -> new PutVerb().command());
-        COMMANDS.put("del", () -> new DelVerb().command());
+        COMMANDS.put("get", GetVerb::new);
+        COMMANDS.put("put", PutVerb::new);
+        COMMANDS.put("del", DelVerb::new);
         COMMANDS.put("txn", TxnVerb::new);
         COMMANDS.put("watch", WatchVerb::new);
         COMMANDS.put("compaction", CompactionVerb::new);
@@ -75,32 +86,91 @@ public final class Actdctl implements Runnable {
         COMMANDS.put("man", Manual::new);
     }
 
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = INHERIT,
+            description = "shows this help")
+    boolean help;
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            scope = INHERIT,
+            hidden = true,
+            description = "servers (default 127.0.0.1:2379)")
     List<String> endpoints = List.of("127.0.0.1:2379");
+
+    @Option(
+            names = {"-w", "--write-out"},
+            scope = INHERIT,
+            hidden = true,
+            description = "fields, json, protobuf, simple or table (default simple)")
     String writeOut = "simple";
+
+    @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and ids in hexadecimal")
     boolean hex;
+
+    @Option(names = "--dial-timeout", scope = INHERIT, hidden = true, description = "for a connection (default 2s)")
     String dialTimeout = "2s";
 
+    @Option(
+            names = "--command-timeout",
+            scope = INHERIT,
+            hidden = true,
+            description = "for short commands (default 5s)")
     @Nullable
     String commandTimeout;
 
+    @Option(
+            names = "--cacert",
+            scope = INHERIT,
+            hidden = true,
+            description = "authorities that sign the servers' certificates")
     @Nullable
     Path cacert;
 
+    @Option(names = "--cert", scope = INHERIT, hidden = true, description = "the client's certificate")
     @Nullable
     Path cert;
 
+    @Option(names = "--key", scope = INHERIT, hidden = true, description = "its key")
     @Nullable
     Path key;
 
+    @Option(
+            names = "--insecure-skip-tls-verify",
+            scope = INHERIT,
+            hidden = true,
+            description = "believes any certificate")
     boolean skipVerify;
+
+    @Option(
+            names = "--insecure-transport",
+            fallbackValue = "true",
+            scope = INHERIT,
+            hidden = true,
+            description = "no TLS for endpoints without a scheme (default true)")
     boolean insecureTransport = true;
+
+    @Option(names = "--user", scope = INHERIT, hidden = true, description = "NAME[:PASSWORD]; asks for the password")
     String user = "";
 
+    @Option(names = "--password", scope = INHERIT, hidden = true, description = "the password, if not in --user")
     @Nullable
     String password;
 
+    @Option(names = "--auth-jwt-token", scope = INHERIT, hidden = true, description = "a token instead of a login")
     String jwtToken = "";
+
+    @Option(
+            names = {"-d", "--discovery-srv"},
+            scope = INHERIT,
+            hidden = true,
+            description = "a domain whose SRV records name the endpoints")
     String discoverySrv = "";
+
+    @Option(names = "--discovery-srv-name", scope = INHERIT, hidden = true, description = "name of the service in them")
     String discoverySrvName = "";
 
     /** The words behind {@code --}: a program that {@code watch} runs for each change. */
@@ -108,49 +178,28 @@ public final class Actdctl implements Runnable {
 
     OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
 
-    private final CommandSpec spec = new Declaration(
-                    this,
-                    "actdctl",
-                    "Reads, writes and administers actd and etcd.",
-                    "",
-                    "\"actdctl options\" lists the flags all commands know, such as --endpoints. They can also be set as ETCDCTL_FLAG.")
-            .help()
-            .everywhere()
-            .list("--endpoints", "servers (default 127.0.0.1:2379)", () -> endpoints, given -> endpoints = given)
-            .text(
-                    "-w,--write-out",
-                    "fields, json, protobuf, simple or table (default simple)",
-                    () -> writeOut,
-                    given -> writeOut = given)
-            .yes("--hex", "prints bytes and ids in hexadecimal", given -> hex = given)
-            .text("--dial-timeout", "for a connection (default 2s)", given -> dialTimeout = given)
-            .text("--command-timeout", "for short commands (default 5s)", given -> commandTimeout = given)
-            .file("--cacert", "authorities that sign the servers' certificates", given -> cacert = given)
-            .file("--cert", "the client's certificate", given -> cert = given)
-            .file("--key", "its key", given -> key = given)
-            .yes("--insecure-skip-tls-verify", "believes any certificate", given -> skipVerify = given)
-            .yes(
-                    "--insecure-transport",
-                    "no TLS for endpoints without a scheme (default true)",
-                    given -> insecureTransport = given)
-            .text("--user", "NAME[:PASSWORD]; asks for the password", given -> user = given)
-            .text("--password", "the password, if not in --user", given -> password = given)
-            .text("--auth-jwt-token", "a token instead of a login", given -> jwtToken = given)
-            .text("-d,--discovery-srv", "a domain whose SRV records name the endpoints", given -> discoverySrv = given)
-            .text("--discovery-srv-name", "name of the service in them", given -> discoverySrvName = given)
-            .yes("--debug", "says what the flags are", given -> {})
-            // Known to etcdctl, without effect here.
-            .yes("--insecure-discovery", "", given -> {})
-            .list(
-                    "--keepalive-time,--keepalive-timeout,--max-request-bytes,--max-recv-bytes",
-                    "",
-                    List::of,
-                    given -> {})
-            .spec();
+    @Option(names = "--debug", scope = INHERIT, hidden = true, description = "says what the flags are")
+    boolean debug;
+
+    /** Accepted for compatibility with etcdctl; has no effect. */
+    @Option(names = "--insecure-discovery", scope = INHERIT, hidden = true)
+    boolean insecureDiscovery;
+
+    /** Accepted for compatibility with etcdctl; have no effect. */
+    @Option(
+            names = {"--keepalive-time", "--keepalive-timeout", "--max-request-bytes", "--max-recv-bytes"},
+            scope = INHERIT,
+            hidden = true)
+    List<String> ignored = List.of();
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
 
     @Override
     public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
+        var line = Objects.requireNonNull(spec).commandLine();
+        line.usage(line.getOut());
     }
 
     public static void main(String[] args) {
@@ -162,14 +211,14 @@ public final class Actdctl implements Runnable {
 
     /** Runs a command line and returns the exit status. */
     int execute(Map<String, String> environment, String... args) {
-        var line = new CommandLine(spec);
+        var line = new CommandLine(this);
         var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
         boolean all = wanted.isEmpty() || wanted.stream().anyMatch(ABOUT_ALL::contains);
         for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
             line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get());
         }
         line.setDefaultValueProvider(any -> any instanceof OptionSpec option
-                        && option.scopeType() == ScopeType.INHERIT
+                        && option.scopeType() == INHERIT
                         && option.longestName().startsWith("--")
                 ? environment.get(variable(option.longestName()))
                 : null);

@@ -2,23 +2,24 @@ package io.actd.ctl.remote;
 
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
+@Command(name = "del", description = "Deletes a key or a range of keys: del KEY [END].")
 final class DelVerb extends Verb {
     private static final long TIME_TO_THINK_MILLIS = 2000;
-    private boolean prefix;
-    private boolean fromKey;
-    private boolean prevKv;
-    private boolean range;
 
-    @Override
-    Object command() {
-        return declared("del", "Deletes a key or a range of keys: del KEY [END].")
-                .yes("--prefix", "all keys that begin so", given -> prefix = given)
-                .yes("--from-key", "all keys from there on", given -> fromKey = given)
-                .yes("--prev-kv", "prints what is deleted", given -> prevKv = given)
-                .yes("--range", "a range is meant: does not wait for second thoughts", given -> range = given)
-                .spec();
-    }
+    @Option(names = "--prefix", description = "all keys that begin so")
+    boolean prefix;
+
+    @Option(names = "--from-key", description = "all keys from there on")
+    boolean fromKey;
+
+    @Option(names = "--prev-kv", description = "prints what is deleted")
+    boolean prevKv;
+
+    @Option(names = "--range", description = "a range is meant: does not wait for second thoughts")
+    boolean range;
 
     DeleteRangeRequest request() {
         requireWords(1, 2, "del command needs one argument as key and an optional argument as range_end");

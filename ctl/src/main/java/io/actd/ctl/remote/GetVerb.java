@@ -16,7 +16,13 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
+@Command(
+        name = "get",
+        description = "Gets a key or a range of keys: get KEY [END].",
+        footer = {"", "Examples:", "  actdctl get greeting", "  actdctl get --prefix /registry/ --keys-only"})
 final class GetVerb extends Verb {
     private static final Map<String, SortTarget> TARGETS = Map.of(
             "CREATE",
@@ -29,53 +35,67 @@ final class GetVerb extends Verb {
             SortTarget.VALUE,
             "VERSION",
             SortTarget.VERSION);
-    private String consistency = "l";
-    private String order = "";
-    private String sortBy = "";
-    private long limit;
-    private boolean prefix;
-    private boolean fromKey;
-    private long revision;
-    private String at = "";
-    private @Nullable Path backup;
-    private boolean keysOnly;
-    private boolean countOnly;
-    private boolean valueOnly;
-    private long minCreate;
-    private long maxCreate;
-    private long minMod;
-    private long maxMod;
-    private boolean stream;
 
-    @Override
-    Object command() {
-        return declared("get", "Gets a key or a range of keys: get KEY [END].")
-                .examples("actdctl get greeting", "actdctl get --prefix /registry/ --keys-only")
-                .text(
-                        "--consistency",
-                        "l: what everybody sees; s: what this server has (default l)",
-                        given -> consistency = given)
-                .text("--order", "ASCEND or DESCEND", given -> order = given)
-                .text("--sort-by", "CREATE, KEY, MODIFY, VALUE or VERSION", given -> sortBy = given)
-                .number("--limit", "at most so many", given -> limit = given)
-                .yes("--prefix", "all keys that begin so", given -> prefix = given)
-                .yes("--from-key", "all keys from there on", given -> fromKey = given)
-                .number("--rev", "as of this revision", given -> revision = given)
-                .text("--at TIME", "as of 10:42 or 2026-12-19T10:42; needs --backup", given -> at = given)
-                .file(
-                        "--backup DIR",
-                        "where \"backup run\" saves, which knows the time of revisions",
-                        given -> backup = given)
-                .yes("--keys-only", "without values", given -> keysOnly = given)
-                .yes("--count-only", "how many; with -w fields", given -> countOnly = given)
-                .yes("--print-value-only", "without keys", given -> valueOnly = given)
-                .number("--min-create-rev", "created at this revision or later", given -> minCreate = given)
-                .number("--max-create-rev", "created at this revision or before", given -> maxCreate = given)
-                .number("--min-mod-rev", "changed at this revision or later", given -> minMod = given)
-                .number("--max-mod-rev", "changed at this revision or before", given -> maxMod = given)
-                .yes("--stream", "in parts, which saves the server memory", given -> stream = given)
-                .spec();
-    }
+    @Option(names = "--consistency", description = "l: what everybody sees; s: what this server has (default l)")
+    String consistency = "l";
+
+    @Option(names = "--order", description = "ASCEND or DESCEND")
+    String order = "";
+
+    @Option(names = "--sort-by", paramLabel = "<sort-by>", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
+    String sortBy = "";
+
+    @Option(names = "--limit", description = "at most so many")
+    long limit;
+
+    @Option(names = "--prefix", description = "all keys that begin so")
+    boolean prefix;
+
+    @Option(names = "--from-key", description = "all keys from there on")
+    boolean fromKey;
+
+    @Option(names = "--rev", paramLabel = "<rev>", description = "as of this revision")
+    long revision;
+
+    @Option(names = "--at", paramLabel = "TIME", description = "as of 10:42 or 2026-12-19T10:42; needs --backup")
+    String at = "";
+
+    @Option(
+            names = "--backup",
+            paramLabel = "DIR",
+            description = "where \"backup run\" saves, which knows the time of revisions")
+    @Nullable
+    Path backup;
+
+    @Option(names = "--keys-only", description = "without values")
+    boolean keysOnly;
+
+    @Option(names = "--count-only", description = "how many; with -w fields")
+    boolean countOnly;
+
+    @Option(names = "--print-value-only", description = "without keys")
+    boolean valueOnly;
+
+    @Option(
+            names = "--min-create-rev",
+            paramLabel = "<min-create-rev>",
+            description = "created at this revision or later")
+    long minCreate;
+
+    @Option(
+            names = "--max-create-rev",
+            paramLabel = "<max-create-rev>",
+            description = "created at this revision or before")
+    long maxCreate;
+
+    @Option(names = "--min-mod-rev", paramLabel = "<min-mod-rev>", description = "changed at this revision or later")
+    long minMod;
+
+    @Option(names = "--max-mod-rev", paramLabel = "<max-mod-rev>", description = "changed at this revision or before")
+    long maxMod;
+
+    @Option(names = "--stream", description = "in parts, which saves the server memory")
+    boolean stream;
 
     RangeRequest request() {
         if (words.isEmpty()) throw bad("get command needs one argument as key and an optional argument as range_end");

@@ -6,23 +6,26 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
+@Command(
+        name = "put",
+        description = "Puts a key: put KEY VALUE. Without a value it reads one from standard input.",
+        footer = {"", "Examples:", "  actdctl put greeting hello", "  actdctl put config < config.json"})
 final class PutVerb extends Verb {
-    private String lease = "0";
-    private boolean prevKv;
-    private boolean ignoreValue;
-    private boolean ignoreLease;
 
-    @Override
-    Object command() {
-        return declared("put", "Puts a key: put KEY VALUE. Without a value it reads one from standard input.")
-                .examples("actdctl put greeting hello", "actdctl put config < config.json")
-                .text("--lease", "the key ends with this lease (hexadecimal)", given -> lease = given)
-                .yes("--prev-kv", "prints what was there before", given -> prevKv = given)
-                .yes("--ignore-value", "keeps the value", given -> ignoreValue = given)
-                .yes("--ignore-lease", "keeps the lease", given -> ignoreLease = given)
-                .spec();
-    }
+    @Option(names = "--lease", description = "the key ends with this lease (hexadecimal)")
+    String lease = "0";
+
+    @Option(names = "--prev-kv", description = "prints what was there before")
+    boolean prevKv;
+
+    @Option(names = "--ignore-value", description = "keeps the value")
+    boolean ignoreValue;
+
+    @Option(names = "--ignore-lease", description = "keeps the lease")
+    boolean ignoreLease;
 
     PutRequest request(boolean mayRead) {
         if (words.isEmpty()) throw missing();

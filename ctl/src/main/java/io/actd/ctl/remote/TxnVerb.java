@@ -150,7 +150,7 @@ final class TxnVerb extends Verb {
     }
 
     private static <V extends Verb> V parsed(V verb, String... words) {
-        new CommandLine(verb.command()).parseArgs(words);
+        new CommandLine(verb).parseArgs(words);
         return verb;
     }
 

@@ -3,7 +3,6 @@ package io.actd.ctl.remote;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.ctl.cli.Declaration;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Runner;
 import io.actd.ctl.rpc.Remote;
@@ -34,18 +33,6 @@ abstract class Verb implements Callable<Integer> {
     List<String> words = List.of();
 
     private @Nullable Remote remote;
-
-    /** Where picocli finds the flags: among the annotations of this class, unless the command is {@link #declared}. */
-    Object command() {
-        return this;
-    }
-
-    /** Begins to declare the command in code. */
-    final Declaration declared(String name, String description) {
-        var declaration = new Declaration(this, name, description).words(() -> words, given -> words = given);
-        spec = declaration.spec();
-        return declaration;
-    }
 
     /** Runs the command, and returns the exit status. */
     abstract int run();
