@@ -24,10 +24,8 @@ run() {
     . "$scripts/find-jdk.sh"
     [ -n "$jdk" ] || { echo "$tool: needs Java 21 or newer, e.g. apt-get install openjdk-21-jre-headless" >&2; exit 1; }
 
-    # The cache is valid only if the first jars are those of the training run, in the same order. The JVM opens every jar, so a
-    # tool gets only those that it needs.
-    jars=$(LC_ALL=C; for jar in "$dist"/lib/actd-*.jar "$dist"/lib/protobuf-java-*.jar; do printf ':%s' "$jar"; done)
-    case "$tool $* " in actdutl* | *" backup "*) jars=$jars$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done) ;; esac
+    # The cache is valid only with the jars of the training run, in the same order.
+    jars=$(LC_ALL=C; for jar in "$dist"/lib/*.jar; do printf ':%s' "$jar"; done)
     cache=
     if fits "$dist"; then
         if [ -r "$dist/$tool.aot" ]; then cache=-XX:AOTCache=$dist/$tool.aot

@@ -3,6 +3,7 @@ package io.actd.ctl.remote;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -33,7 +34,7 @@ final class AlarmVerbs extends Group {
         int run() {
             requireWords(0, 0, "alarm list command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            return shown(this, ask("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.parser()));
+            return shown(this, ask(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
         }
     }
 
@@ -43,14 +44,14 @@ final class AlarmVerbs extends Group {
         int run() {
             requireWords(0, 0, "alarm disarm command accepts no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            var active = ask("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.parser());
+            var active = ask(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
             var disarmed = AlarmResponse.newBuilder();
             for (var alarm : active.getAlarmsList()) {
                 var request = AlarmRequest.newBuilder()
                         .setAction(AlarmAction.DEACTIVATE)
                         .setMemberID(alarm.getMemberID())
                         .setAlarm(alarm.getAlarm());
-                disarmed.mergeFrom(ask("Maintenance/Alarm", request.build(), AlarmResponse.parser()));
+                disarmed.mergeFrom(ask(MaintenanceGrpc.getAlarmMethod(), request.build()));
             }
             return shown(this, disarmed.build());
         }

@@ -2,15 +2,12 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.AuthDisableRequest;
-import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthStatusRequest;
-import io.actd.protocol.api.AuthStatusResponse;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -26,11 +23,11 @@ final class AuthVerbs extends Group {
             requireWords(0, 0, "auth enable command does not accept any arguments");
             AuthEnableResponse answer;
             try {
-                answer = ask("Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.parser());
+                answer = ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             } catch (RpcException e) {
                 if (!e.text().equals("etcdserver: root user does not have root role")) throw e;
                 giveRole(); // spec CT-22
-                answer = ask("Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.parser());
+                answer = ask(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
             }
             return done(answer, answer.getHeader(), "Authentication Enabled");
         }
@@ -38,9 +35,8 @@ final class AuthVerbs extends Group {
         private void giveRole() {
             try {
                 ask(
-                        "Auth/RoleAdd",
-                        AuthRoleAddRequest.newBuilder().setName("root").build(),
-                        AuthRoleAddResponse.parser());
+                        AuthGrpc.getRoleAddMethod(),
+                        AuthRoleAddRequest.newBuilder().setName("root").build());
             } catch (RpcException e) {
                 if (!e.text().equals("etcdserver: role name already exists")) throw e;
             }
@@ -48,7 +44,7 @@ final class AuthVerbs extends Group {
                     .setUser("root")
                     .setRole("root")
                     .build();
-            ask("Auth/UserGrantRole", grant, AuthUserGrantRoleResponse.parser());
+            ask(AuthGrpc.getUserGrantRoleMethod(), grant);
         }
     }
 
@@ -57,7 +53,7 @@ final class AuthVerbs extends Group {
         @Override
         int run() {
             requireWords(0, 0, "auth disable command does not accept any arguments");
-            var answer = ask("Auth/AuthDisable", AuthDisableRequest.getDefaultInstance(), AuthDisableResponse.parser());
+            var answer = ask(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
             return done(answer, answer.getHeader(), "Authentication Disabled");
         }
     }
@@ -68,7 +64,7 @@ final class AuthVerbs extends Group {
         int run() {
             requireWords(0, 0, "auth status command does not accept any arguments");
             requireFormat("simple", "json", "protobuf");
-            var answer = ask("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), AuthStatusResponse.parser());
+            var answer = ask(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
             return show(
                     answer,
                     () -> line("Authentication Status: " + answer.getEnabled() + "\nAuthRevision: "

@@ -6,15 +6,12 @@ import io.actd.ctl.cli.Progress;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DefragmentRequest;
-import io.actd.protocol.api.DefragmentResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
-import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
-import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -75,7 +72,7 @@ final class CheckVerbs extends Group {
                     .setRangeEnd(range.end())
                     .setCountOnly(true)
                     .build();
-            if (ask("KV/Range", request, RangeResponse.parser()).getCount() == 0) return;
+            if (ask(KVGrpc.getRangeMethod(), request).getCount() == 0) return;
             throw new Failure(
                     PREFIX_IN_USE,
                     "prefix \"" + prefix + "\" has keys. Delete with 'actdctl del --prefix " + prefix + "' first.");
@@ -117,7 +114,7 @@ final class CheckVerbs extends Group {
                     .setKey(bytes(prefix).concat(ByteString.copyFrom(key)))
                     .setValue(ByteString.copyFrom(new byte[valueBytes]));
             long begun = System.nanoTime();
-            remote.call("KV/Put", put.build(), PutResponse.parser());
+            remote.call(KVGrpc.getPutMethod(), put.build());
             return (System.nanoTime() - begun) / 1e9;
         }
 
@@ -127,7 +124,7 @@ final class CheckVerbs extends Group {
                     .setKey(range.key())
                     .setRangeEnd(range.end())
                     .build();
-            long revision = remote().call("KV/DeleteRange", delete, DeleteRangeResponse.parser(), Duration.ofMinutes(1))
+            long revision = remote().call(KVGrpc.getDeleteRangeMethod(), delete, Duration.ofMinutes(1))
                     .getHeader()
                     .getRevision();
             if (autoCompact) {
@@ -135,13 +132,12 @@ final class CheckVerbs extends Group {
                         .setRevision(revision)
                         .setPhysical(true)
                         .build();
-                remote().call("KV/Compact", compact, CompactionResponse.parser(), Duration.ZERO);
+                remote().call(KVGrpc.getCompactMethod(), compact, Duration.ZERO);
             }
             if (autoDefrag) {
                 remote().call(
-                                "Maintenance/Defragment",
+                                MaintenanceGrpc.getDefragmentMethod(),
                                 DefragmentRequest.getDefaultInstance(),
-                                DefragmentResponse.parser(),
                                 Duration.ZERO);
             }
         }

@@ -1,7 +1,7 @@
 package io.actd.ctl.remote;
 
 import io.actd.protocol.api.CompactionRequest;
-import io.actd.protocol.api.CompactionResponse;
+import io.actd.protocol.api.KVGrpc;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,7 +20,7 @@ final class CompactionVerb extends Verb {
         long revision = GoText.number(words.getFirst(), 10, true, "", "", 1);
         var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
         var timeout = physical ? Duration.ZERO : flags().timeout();
-        remote().call("KV/Compact", request.build(), CompactionResponse.parser(), timeout);
+        remote().call(KVGrpc.getCompactMethod(), request.build(), timeout);
         line("compacted revision " + revision);
         return 0;
     }

@@ -3,7 +3,7 @@ package io.actd.ctl.remote;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.DefragmentRequest;
-import io.actd.protocol.api.DefragmentResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -17,11 +17,7 @@ final class DefragVerb extends EachEndpoint {
             var member = "etcd member[" + server.name() + "]. took ";
             try (var remote = server.remote()) {
                 var timeout = flags().commandTimeout == null ? Duration.ofSeconds(60) : flags().timeout();
-                remote.call(
-                        "Maintenance/Defragment",
-                        DefragmentRequest.getDefaultInstance(),
-                        DefragmentResponse.parser(),
-                        timeout);
+                remote.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance(), timeout);
                 line("Finished defragmenting " + member + GoText.duration(System.nanoTime() - begun));
             } catch (RpcException e) {
                 failed = true;

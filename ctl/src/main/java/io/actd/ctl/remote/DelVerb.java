@@ -2,6 +2,7 @@ package io.actd.ctl.remote;
 
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.KVGrpc;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -40,7 +41,7 @@ final class DelVerb extends Verb {
         requireFormat("simple", "json", "protobuf", "fields");
         var request = request();
         if (words.size() > 1 && !range) think();
-        return print(ask("KV/DeleteRange", request, DeleteRangeResponse.parser()));
+        return print(ask(KVGrpc.getDeleteRangeMethod(), request));
     }
 
     private void think() {

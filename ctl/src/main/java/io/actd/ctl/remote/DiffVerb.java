@@ -1,8 +1,8 @@
 package io.actd.ctl.remote;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,9 +63,7 @@ final class DiffVerb extends Verb {
                 .setRangeEnd(range.end())
                 .setRevision(revision);
         var pairs = new LinkedHashMap<ByteString, KeyValue>();
-        ask("KV/Range", request.build(), RangeResponse.parser())
-                .getKvsList()
-                .forEach(pair -> pairs.put(pair.getKey(), pair));
+        ask(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(pair -> pairs.put(pair.getKey(), pair));
         return pairs;
     }
 }

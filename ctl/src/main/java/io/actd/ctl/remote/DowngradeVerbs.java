@@ -2,7 +2,7 @@ package io.actd.ctl.remote;
 
 import io.actd.protocol.api.DowngradeRequest;
 import io.actd.protocol.api.DowngradeRequest.DowngradeAction;
-import io.actd.protocol.api.DowngradeResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -18,7 +18,7 @@ final class DowngradeVerbs extends Group {
             requireFormat("simple", "json", "protobuf");
             var request = DowngradeRequest.newBuilder().setAction(action);
             if (wantsVersion) request.setVersion(words.getFirst());
-            var answer = ask("Maintenance/Downgrade", request.build(), DowngradeResponse.parser());
+            var answer = ask(MaintenanceGrpc.getDowngradeMethod(), request.build());
             return show(
                     answer, () -> line("Downgrade " + name + " success, cluster version " + answer.getVersion()), null);
         }

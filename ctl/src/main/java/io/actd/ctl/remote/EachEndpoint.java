@@ -2,8 +2,8 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberListRequest;
-import io.actd.protocol.api.MemberListResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,8 +21,7 @@ abstract class EachEndpoint extends Verb {
         var names = new ArrayList<String>();
         if (cluster) {
             var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-            for (var member : ask("Cluster/MemberList", request, MemberListResponse.parser())
-                    .getMembersList()) {
+            for (var member : ask(ClusterGrpc.getMemberListMethod(), request).getMembersList()) {
                 names.addAll(member.getClientURLsList());
             }
         } else {

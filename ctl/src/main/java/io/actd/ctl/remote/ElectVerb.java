@@ -3,9 +3,8 @@ package io.actd.ctl.remote;
 import io.actd.ctl.cli.Failure;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.election.CampaignRequest;
-import io.actd.protocol.election.CampaignResponse;
+import io.actd.protocol.election.ElectionGrpc;
 import io.actd.protocol.election.LeaderRequest;
-import io.actd.protocol.election.LeaderResponse;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,8 +37,7 @@ final class ElectVerb extends Verb {
                 .setValue(bytes(words.get(1)))
                 .setLease(session.lease())
                 .build();
-        var elected =
-                remote().call("v3electionpb.Election/Campaign", request, CampaignResponse.parser(), Duration.ZERO);
+        var elected = remote().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
         var own = session.read(elected.getLeader().getKey());
         leads.set(true);
         shown(own);
@@ -56,11 +54,11 @@ final class ElectVerb extends Verb {
 
     /** Prints each leader and each of its proposals, until the server closes the stream. */
     private void observe() {
-        try (var stream = remote().stream("v3electionpb.Election/Observe")) {
+        try (var stream = remote().stream(ElectionGrpc.getObserveMethod())) {
             stream.send(
                     LeaderRequest.newBuilder().setName(bytes(words.getFirst())).build(), true);
             while (true) {
-                var leader = stream.next(LeaderResponse.parser(), Long.MAX_VALUE);
+                var leader = stream.next(Long.MAX_VALUE);
                 if (leader == null) return;
                 shown(RangeResponse.newBuilder()
                         .setHeader(leader.getHeader())

@@ -5,11 +5,11 @@ import io.actd.ctl.cli.Sizes;
 import io.actd.ctl.cli.Table;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.AlarmRequest;
-import io.actd.protocol.api.AlarmResponse;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import java.util.ArrayList;
@@ -75,12 +75,11 @@ final class EndpointVerbs extends Group {
             try (var remote = server.remote()) {
                 var request = RangeRequest.newBuilder().setKey(bytes("health")).build();
                 try {
-                    remote.call("KV/Range", request, RangeResponse.parser());
+                    remote.call(KVGrpc.getRangeMethod(), request);
                 } catch (RpcException e) {
                     if (!e.text().equals(DENIED)) throw e;
                 }
-                var active =
-                        remote.call("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.parser());
+                var active = remote.call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance());
                 if (active.getAlarmsCount() > 0) {
                     error = active.getAlarmsList().stream()
                             .map(alarm -> alarm.getAlarm() + " ")
@@ -106,10 +105,7 @@ final class EndpointVerbs extends Group {
                 try (var remote = server.remote()) {
                     all.add(new Described(
                             server.name(),
-                            remote.call(
-                                    "Maintenance/Status",
-                                    StatusRequest.getDefaultInstance(),
-                                    StatusResponse.parser())));
+                            remote.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
                 } catch (RpcException e) {
                     failed = true;
                     complain("Failed to get the status of endpoint " + server.name() + " (" + e.text() + ")");
@@ -212,8 +208,7 @@ final class EndpointVerbs extends Group {
                 try (var remote = server.remote()) {
                     var request =
                             HashKVRequest.newBuilder().setRevision(revision).build();
-                    all.add(new Hashed(
-                            server.name(), remote.call("Maintenance/HashKV", request, HashKVResponse.parser())));
+                    all.add(new Hashed(server.name(), remote.call(MaintenanceGrpc.getHashKVMethod(), request)));
                 } catch (RpcException e) {
                     failed = true;
                     complain("Failed to get the hash of endpoint " + server.name() + " (" + e.text() + ")");

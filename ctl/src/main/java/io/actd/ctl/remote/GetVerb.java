@@ -5,11 +5,11 @@ import io.actd.ctl.backup.Target;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Moment;
 import io.actd.ctl.cli.Runner;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.protocol.api.RangeStreamResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -168,17 +168,15 @@ final class GetVerb extends Verb {
         if (countOnly && !format().equals("fields")) throw bad("--count-only is only for `--write-out=fields`");
         if (valueOnly && !format().equals("simple")) throw bad("print-value-only is only for `--write-out=simple`");
         requireFormat("simple", "json", "protobuf", "fields");
-        return print(stream ? inParts(request) : ask("KV/Range", request, RangeResponse.parser()));
+        return print(stream ? inParts(request) : ask(KVGrpc.getRangeMethod(), request));
     }
 
     private RangeResponse inParts(RangeRequest request) {
         var all = RangeResponse.newBuilder();
-        try (var parts = remote().stream("KV/RangeStream")) {
+        try (var parts = remote().stream(KVGrpc.getRangeStreamMethod())) {
             parts.send(request, true);
             long nanos = flags().timeout().toNanos();
-            for (var part = parts.next(RangeStreamResponse.parser(), nanos);
-                    part != null;
-                    part = parts.next(RangeStreamResponse.parser(), nanos)) {
+            for (var part = parts.next(nanos); part != null; part = parts.next(nanos)) {
                 all.mergeFrom(part.getRangeResponse());
             }
         }

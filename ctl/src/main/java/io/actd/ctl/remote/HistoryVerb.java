@@ -1,8 +1,8 @@
 package io.actd.ctl.remote;
 
 import io.actd.ctl.rpc.RpcException;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,7 +43,7 @@ final class HistoryVerb extends Verb {
         try {
             var request =
                     RangeRequest.newBuilder().setKey(bytes(words.getFirst())).setRevision(revision);
-            var found = ask("KV/Range", request.build(), RangeResponse.parser());
+            var found = ask(KVGrpc.getRangeMethod(), request.build());
             return found.getKvsCount() == 0 ? null : found.getKvs(0);
         } catch (RpcException e) {
             if (revision > 0 && e.text().contains("compacted")) return null;

@@ -3,13 +3,11 @@ package io.actd.ctl.remote;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseLeasesRequest;
-import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
-import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.ResponseHeader;
@@ -53,7 +51,7 @@ final class LeaseVerbs extends Group {
             requireFormat("simple", "json", "protobuf", "fields");
             long ttl = GoText.number(words.getFirst(), 10, true, "bad TTL (", ")", Failure.BAD_ARGUMENTS);
             var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
-            var answer = ask("Lease/LeaseGrant", request, LeaseGrantResponse.parser());
+            var answer = ask(LeaseGrpc.getLeaseGrantMethod(), request);
             if (format().equals("json")) {
                 line(json(
                         answer.getHeader(),
@@ -80,7 +78,7 @@ final class LeaseVerbs extends Group {
             long id = id(words.getFirst());
             try {
                 var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-                var answer = ask("Lease/LeaseRevoke", request, LeaseRevokeResponse.parser());
+                var answer = ask(LeaseGrpc.getLeaseRevokeMethod(), request);
                 return done(answer, answer.getHeader(), "lease " + hex(id) + " revoked");
             } catch (RpcException e) {
                 throw Failure.error("failed to revoke lease (" + e.text() + ")");
@@ -101,7 +99,7 @@ final class LeaseVerbs extends Group {
                     .setID(id(words.getFirst()))
                     .setKeys(keys)
                     .build();
-            var answer = ask("Lease/LeaseTimeToLive", request, LeaseTimeToLiveResponse.parser());
+            var answer = ask(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
             if (format().equals("json")) {
                 line(json(answer));
                 return 0;
@@ -142,8 +140,7 @@ final class LeaseVerbs extends Group {
         @Override
         int run() {
             requireFormat("simple", "json", "protobuf", "fields");
-            var answer =
-                    ask("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseLeasesResponse.parser());
+            var answer = ask(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
             if (format().equals("json")) {
                 var leases = answer.getLeasesList().stream()
                         .map(lease -> "{\"id\":" + lease.getID() + "}")
@@ -175,11 +172,10 @@ final class LeaseVerbs extends Group {
             requireFormat("simple", "json", "protobuf", "fields");
             long id = id(words.getFirst());
             var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-            try (var stream = remote().stream("Lease/LeaseKeepAlive")) {
+            try (var stream = remote().stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
                 while (true) {
                     stream.send(request, once);
-                    var answer = stream.next(
-                            LeaseKeepAliveResponse.parser(), flags().timeout().toNanos());
+                    var answer = stream.next(flags().timeout().toNanos());
                     if (answer == null || answer.getTTL() <= 0) return gone(id);
                     print(answer);
                     flush();

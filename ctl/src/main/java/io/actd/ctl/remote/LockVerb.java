@@ -2,10 +2,9 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
+import io.actd.protocol.lock.LockGrpc;
 import io.actd.protocol.lock.LockRequest;
-import io.actd.protocol.lock.LockResponse;
 import io.actd.protocol.lock.UnlockRequest;
-import io.actd.protocol.lock.UnlockResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,8 +37,8 @@ final class LockVerb extends Verb {
                 .setName(bytes(words.getFirst()))
                 .setLease(session.lease())
                 .build();
-        var own = session.read(remote().call("v3lockpb.Lock/Lock", request, LockResponse.parser(), Duration.ZERO)
-                .getKey());
+        var own = session.read(
+                remote().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
         held.set(true);
         if (words.size() > 1) return execute(own.getKvs(0));
         var shown = new GetVerb();
@@ -66,9 +65,8 @@ final class LockVerb extends Verb {
 
     private void unlock(KeyValue lock) {
         ask(
-                "v3lockpb.Lock/Unlock",
-                UnlockRequest.newBuilder().setKey(lock.getKey()).build(),
-                UnlockResponse.parser());
+                LockGrpc.getUnlockMethod(),
+                UnlockRequest.newBuilder().setKey(lock.getKey()).build());
     }
 
     private int execute(KeyValue lock) {

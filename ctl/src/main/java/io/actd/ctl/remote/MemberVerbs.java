@@ -2,17 +2,14 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Table;
+import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberAddResponse;
 import io.actd.protocol.api.MemberListRequest;
-import io.actd.protocol.api.MemberListResponse;
 import io.actd.protocol.api.MemberPromoteRequest;
-import io.actd.protocol.api.MemberPromoteResponse;
 import io.actd.protocol.api.MemberRemoveRequest;
-import io.actd.protocol.api.MemberRemoveResponse;
 import io.actd.protocol.api.MemberUpdateRequest;
-import io.actd.protocol.api.MemberUpdateResponse;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -49,7 +46,7 @@ final class MemberVerbs extends Group {
         @Override
         int run() {
             var request = MemberListRequest.newBuilder().setLinearizable(!consistency.equals("s"));
-            var answer = ask("Cluster/MemberList", request.build(), MemberListResponse.parser());
+            var answer = ask(ClusterGrpc.getMemberListMethod(), request.build());
             if (format().equals("table")) {
                 var table = new Table(COLUMNS);
                 answer.getMembersList()
@@ -109,7 +106,7 @@ final class MemberVerbs extends Group {
             var request = MemberAddRequest.newBuilder()
                     .addAllPeerURLs(List.of(peerUrls.split(",")))
                     .setIsLearner(learner);
-            var answer = ask("Cluster/MemberAdd", request.build(), MemberAddResponse.parser());
+            var answer = ask(ClusterGrpc.getMemberAddMethod(), request.build());
             return show(answer, () -> simple(answer), null);
         }
 
@@ -139,7 +136,7 @@ final class MemberVerbs extends Group {
             requireWords(1, 1, "member ID is not provided");
             long id = id(words.getFirst());
             var request = MemberRemoveRequest.newBuilder().setID(id).build();
-            var answer = ask("Cluster/MemberRemove", request, MemberRemoveResponse.parser());
+            var answer = ask(ClusterGrpc.getMemberRemoveMethod(), request);
             var header = answer.getHeader();
             return done(answer, header, "Member " + hex(id) + " removed from cluster " + hex(header.getClusterId()));
         }
@@ -156,7 +153,7 @@ final class MemberVerbs extends Group {
             long id = id(words.getFirst());
             if (peerUrls.isEmpty()) throw bad("member peer urls not provided");
             var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls.split(",")));
-            var answer = ask("Cluster/MemberUpdate", request.build(), MemberUpdateResponse.parser());
+            var answer = ask(ClusterGrpc.getMemberUpdateMethod(), request.build());
             var header = answer.getHeader();
             return done(answer, header, "Member " + hex(id) + " updated in cluster " + hex(header.getClusterId()));
         }
@@ -169,7 +166,7 @@ final class MemberVerbs extends Group {
             requireWords(1, 1, "member ID is not provided");
             long id = id(words.getFirst());
             var request = MemberPromoteRequest.newBuilder().setID(id).build();
-            var answer = ask("Cluster/MemberPromote", request, MemberPromoteResponse.parser());
+            var answer = ask(ClusterGrpc.getMemberPromoteMethod(), request);
             var header = answer.getHeader();
             return done(answer, header, "Member " + hex(id) + " promoted in cluster " + hex(header.getClusterId()));
         }

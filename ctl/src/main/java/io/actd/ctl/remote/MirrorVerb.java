@@ -5,13 +5,13 @@ import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.Trust;
 import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
@@ -127,7 +127,7 @@ final class MirrorVerb extends Verb {
                 .setRangeEnd(range.end())
                 .setLimit(1000);
         while (true) {
-            var page = ask("KV/Range", request.build(), RangeResponse.parser());
+            var page = ask(KVGrpc.getRangeMethod(), request.build());
             if (request.getRevision() == 0) request.setRevision(page.getHeader().getRevision());
             for (var pair : page.getKvsList()) put(to, pair.getKey(), pair.getValue());
             send(to);
@@ -148,23 +148,21 @@ final class MirrorVerb extends Verb {
 
     private void send(Remote to) {
         if (batch.getSuccessCount() == 0) return;
-        to.call("KV/Txn", batch.build(), TxnResponse.parser());
+        to.call(KVGrpc.getTxnMethod(), batch.build());
         copied.addAndGet(batch.getSuccessCount());
         batch = TxnRequest.newBuilder();
     }
 
     private void follow(Remote to, long from) {
         var range = Range.of(List.of(prefix), true, false);
-        try (var stream = remote().stream("Watch/Watch")) {
+        try (var stream = remote().stream(WatchGrpc.getWatchMethod())) {
             var create = WatchCreateRequest.newBuilder()
                     .setKey(range.key())
                     .setRangeEnd(range.end())
                     .setStartRevision(from)
                     .setFragment(true);
             stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
-            for (var answer = stream.next(WatchResponse.parser(), Long.MAX_VALUE);
-                    answer != null;
-                    answer = stream.next(WatchResponse.parser(), Long.MAX_VALUE)) {
+            for (var answer = stream.next(Long.MAX_VALUE); answer != null; answer = stream.next(Long.MAX_VALUE)) {
                 if (answer.getCanceled()) {
                     throw Failure.error(
                             answer.getCompactRevision() > 0

@@ -2,10 +2,9 @@ package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.MoveLeaderRequest;
-import io.actd.protocol.api.MoveLeaderResponse;
 import io.actd.protocol.api.StatusRequest;
-import io.actd.protocol.api.StatusResponse;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -20,12 +19,11 @@ final class MoveLeaderVerb extends Verb {
         var settings = flags().settings();
         for (var endpoint : settings.endpoints()) {
             try (var remote = new Remote(settings.at(endpoint))) {
-                var status =
-                        remote.call("Maintenance/Status", StatusRequest.getDefaultInstance(), StatusResponse.parser());
+                var status = remote.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
                 long id = status.getHeader().getMemberId();
                 if (status.getLeader() != id) continue;
                 var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
-                var answer = remote.call("Maintenance/MoveLeader", request, MoveLeaderResponse.parser());
+                var answer = remote.call(MaintenanceGrpc.getMoveLeaderMethod(), request);
                 var text = "Leadership transferred from " + Long.toHexString(id) + " to " + Long.toHexString(target);
                 return show(answer, () -> line(text), null);
             }

@@ -2,6 +2,7 @@ package io.actd.ctl.remote;
 
 import com.google.protobuf.ByteString;
 import io.actd.ctl.cli.Failure;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class PutVerb extends Verb {
     @Override
     int run() {
         requireFormat("simple", "json", "protobuf", "fields");
-        return print(ask("KV/Put", request(true), PutResponse.parser()));
+        return print(ask(KVGrpc.getPutMethod(), request(true)));
     }
 
     int print(PutResponse answer) {

@@ -12,11 +12,12 @@ import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.ctl.rpc.RpcStream;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
-import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -168,9 +169,7 @@ final class Recorder {
 
     private void follow(Remote remote) throws IOException, HistoryBroken {
         var head = RangeRequest.newBuilder().setKey(ALL).setCountOnly(true).build();
-        long revision = remote.call("KV/Range", head, RangeResponse.parser())
-                .getHeader()
-                .getRevision();
+        long revision = remote.call(KVGrpc.getRangeMethod(), head).getHeader().getRevision();
         if (series == null) {
             series = backup.begin(Instant.ofEpochMilli(now()));
             revisions = new Revisions(revision);
@@ -180,7 +179,7 @@ final class Recorder {
                     + " before: it was restored from a backup");
         }
         knownLeases.clear();
-        try (var stream = remote.stream("Watch/Watch", "hasleader", "true")) {
+        try (var stream = remote.stream(WatchGrpc.getWatchMethod(), "hasleader", "true")) {
             var watch = WatchCreateRequest.newBuilder()
                     .setKey(ALL)
                     .setRangeEnd(ALL)
@@ -191,7 +190,7 @@ final class Recorder {
         }
     }
 
-    private void save(Remote remote, RpcStream stream) throws IOException, HistoryBroken {
+    private void save(Remote remote, RpcStream<WatchRequest, WatchResponse> stream) throws IOException, HistoryBroken {
         long heardNanos = System.nanoTime();
         long askedNanos = heardNanos;
         long unforcedNanos = 0;
@@ -225,9 +224,9 @@ final class Recorder {
     }
 
     /** The next answer; null if none came in time. */
-    static @Nullable WatchResponse next(RpcStream stream, long nanos) {
+    static @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream, long nanos) {
         try {
-            var answer = stream.next(WatchResponse.parser(), nanos);
+            var answer = stream.next(nanos);
             if (answer == null) throw new RpcException(RpcException.UNAVAILABLE, "the server ended the watch");
             return answer;
         } catch (RpcException e) {
@@ -302,7 +301,7 @@ final class Recorder {
         }
         for (int from = 0; from < unknown.size(); from += LEASES_AT_ONCE) {
             var some = unknown.subList(from, Math.min(unknown.size(), from + LEASES_AT_ONCE));
-            for (var lease : remote.callAll("Lease/LeaseTimeToLive", some, LeaseTimeToLiveResponse.parser())) {
+            for (var lease : remote.callAll(LeaseGrpc.getLeaseTimeToLiveMethod(), some)) {
                 if (lease.getGrantedTTL() > 0) append(lease);
             }
         }

@@ -12,9 +12,10 @@ import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
-import io.actd.protocol.api.WatchResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -152,7 +153,7 @@ final class RecorderChores {
         try {
             var request = HashKVRequest.newBuilder().setRevision(revision).build();
             // Before etcd 3.6, the answer does not contain the revision of the hash.
-            return remote.call("Maintenance/HashKV", request, HashKVResponse.parser(), HASH_TIMEOUT).toBuilder()
+            return remote.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
                     .setHashRevision(revision)
                     .build();
         } catch (RpcException e) {
@@ -180,10 +181,10 @@ final class RecorderChores {
         var key = ByteString.copyFrom(new byte[1]);
         var watch = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1);
         try (var remote = new Remote(settings);
-                var stream = remote.stream("Watch/Watch")) {
+                var stream = remote.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             while (true) {
-                var answer = stream.next(WatchResponse.parser(), AGAIN.toNanos());
+                var answer = stream.next(AGAIN.toNanos());
                 if (answer != null && answer.getCanceled()) return records -> records.append(answer);
             }
         } catch (RpcException e) {

@@ -1,18 +1,14 @@
 package io.actd.ctl.remote;
 
 import com.google.protobuf.ByteString;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
-import io.actd.protocol.api.AuthRoleAddResponse;
 import io.actd.protocol.api.AuthRoleDeleteRequest;
-import io.actd.protocol.api.AuthRoleDeleteResponse;
 import io.actd.protocol.api.AuthRoleGetRequest;
 import io.actd.protocol.api.AuthRoleGetResponse;
 import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
-import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
 import io.actd.protocol.api.AuthRoleListRequest;
-import io.actd.protocol.api.AuthRoleListResponse;
 import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
-import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
 import io.actd.protocol.auth.Permission;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +70,7 @@ final class RoleVerbs extends Group {
             requireWords(1, 1, "role add command requires role name as its argument");
             var request =
                     AuthRoleAddRequest.newBuilder().setName(words.getFirst()).build();
-            var answer = ask("Auth/RoleAdd", request, AuthRoleAddResponse.parser());
+            var answer = ask(AuthGrpc.getRoleAddMethod(), request);
             return done(answer, answer.getHeader(), "Role " + words.getFirst() + " created");
         }
     }
@@ -86,7 +82,7 @@ final class RoleVerbs extends Group {
             requireWords(1, 1, "role delete command requires role name as its argument");
             var request =
                     AuthRoleDeleteRequest.newBuilder().setRole(words.getFirst()).build();
-            var answer = ask("Auth/RoleDelete", request, AuthRoleDeleteResponse.parser());
+            var answer = ask(AuthGrpc.getRoleDeleteMethod(), request);
             return done(answer, answer.getHeader(), "Role " + words.getFirst() + " deleted");
         }
     }
@@ -99,7 +95,7 @@ final class RoleVerbs extends Group {
             requireFormat("simple", "json", "protobuf", "fields");
             var request =
                     AuthRoleGetRequest.newBuilder().setRole(words.getFirst()).build();
-            var answer = ask("Auth/RoleGet", request, AuthRoleGetResponse.parser());
+            var answer = ask(AuthGrpc.getRoleGetMethod(), request);
             return show(answer, () -> shown(this, words.getFirst(), answer), () -> {
                 fields(answer.getHeader());
                 for (var permission : answer.getPermList()) {
@@ -117,7 +113,7 @@ final class RoleVerbs extends Group {
         int run() {
             requireWords(0, 0, "role list command requires no arguments");
             requireFormat("simple", "json", "protobuf", "fields");
-            var answer = ask("Auth/RoleList", AuthRoleListRequest.getDefaultInstance(), AuthRoleListResponse.parser());
+            var answer = ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
             return show(answer, () -> answer.getRolesList().forEach(this::line), () -> {
                 fields(answer.getHeader());
                 line("\"Roles\" : "
@@ -154,7 +150,7 @@ final class RoleVerbs extends Group {
             var request = AuthRoleGrantPermissionRequest.newBuilder()
                     .setName(words.getFirst())
                     .setPerm(permission);
-            var answer = ask("Auth/RoleGrantPermission", request.build(), AuthRoleGrantPermissionResponse.parser());
+            var answer = ask(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
             return done(answer, answer.getHeader(), "Role " + words.getFirst() + " updated");
         }
     }
@@ -176,7 +172,7 @@ final class RoleVerbs extends Group {
                     .setRole(role)
                     .setKey(range.key())
                     .setRangeEnd(range.end());
-            var answer = ask("Auth/RoleRevokePermission", request.build(), AuthRoleRevokePermissionResponse.parser());
+            var answer = ask(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
             var what = range.end().isEmpty()
                     ? "key " + range.key().toStringUtf8()
                     : "range " + range(range.key(), range.end());

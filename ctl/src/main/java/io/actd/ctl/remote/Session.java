@@ -3,12 +3,11 @@ package io.actd.ctl.remote;
 import com.google.protobuf.ByteString;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.rpc.Remote;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
-import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseKeepAliveRequest;
-import io.actd.protocol.api.LeaseKeepAliveResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
-import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 
@@ -22,8 +21,7 @@ final class Session {
     Session(Remote remote, long ttlSeconds) {
         this.remote = remote;
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-        this.lease = remote.call("Lease/LeaseGrant", grant, LeaseGrantResponse.parser())
-                .getID();
+        this.lease = remote.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
         this.renewing = new Thread(() -> renew(ttlSeconds), "lease");
         renewing.setDaemon(true);
         renewing.start();
@@ -32,10 +30,10 @@ final class Session {
     private void renew(long ttlSeconds) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         try (var own = new Remote(remote.settings());
-                var stream = own.stream("Lease/LeaseKeepAlive")) {
+                var stream = own.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
             while (true) {
                 stream.send(request, false);
-                var answer = stream.next(LeaseKeepAliveResponse.parser(), ttlSeconds * 1_000_000_000);
+                var answer = stream.next(ttlSeconds * 1_000_000_000);
                 if (answer == null || answer.getTTL() <= 0) break;
                 Thread.sleep(Math.max(1, answer.getTTL() * 1000 / 3));
             }
@@ -50,8 +48,8 @@ final class Session {
 
     /** Reads a key of this session. Fails if it was deleted. */
     RangeResponse read(ByteString key) {
-        var response =
-                remote.call("KV/Range", RangeRequest.newBuilder().setKey(key).build(), RangeResponse.parser());
+        var response = remote.call(
+                KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
         if (response.getKvsCount() == 0) throw Failure.error("mutex: session is expired");
         return response;
     }
@@ -68,6 +66,6 @@ final class Session {
     /** Revokes the lease, which deletes its keys, over another connection. */
     void closeBy(Remote other) {
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        other.call("Lease/LeaseRevoke", revoke, LeaseRevokeResponse.parser());
+        other.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
     }
 }

@@ -5,8 +5,8 @@ import io.actd.ctl.cli.Progress;
 import io.actd.ctl.cli.Runner;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
+import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.SnapshotRequest;
-import io.actd.protocol.api.SnapshotResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -77,15 +77,13 @@ final class SnapshotVerbs extends Group {
             var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
             var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
             try (var out = FileChannel.open(part, options, ownerOnly);
-                    var stream = remote.stream("Maintenance/Snapshot")) {
+                    var stream = remote.stream(MaintenanceGrpc.getSnapshotMethod())) {
                 stream.send(SnapshotRequest.getDefaultInstance(), true);
                 var sha256 = MessageDigest.getInstance("SHA-256");
                 byte[] last = {};
                 var version = "";
                 Progress progress = null;
-                for (var next = stream.next(SnapshotResponse.parser(), nanos);
-                        next != null;
-                        next = stream.next(SnapshotResponse.parser(), nanos)) {
+                for (var next = stream.next(nanos); next != null; next = stream.next(nanos)) {
                     var bytes = next.getBlob().toByteArray();
                     if (progress == null) progress = new Progress("saving", next.getRemainingBytes() + bytes.length);
                     sha256.update(last);

@@ -5,9 +5,10 @@ import io.actd.ctl.cli.Progress;
 import io.actd.ctl.cli.Sizes;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
-import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import java.util.List;
 import java.util.Locale;
@@ -79,14 +80,13 @@ final class TopVerb extends Verb {
         try (var progress = new Progress("reading", 0)) {
             while (true) {
                 var page = remote.call(
-                        "KV/Range",
+                        KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder()
                                 .setKey(from)
                                 .setRangeEnd(range.end())
                                 .setRevision(revision)
                                 .setLimit(limit)
-                                .build(),
-                        RangeResponse.parser());
+                                .build());
                 if (revision == 0) revision = page.getHeader().getRevision();
                 page.getKvsList().forEach(prefixes::add);
                 if (!page.getMore()) return revision;
@@ -107,7 +107,7 @@ final class TopVerb extends Verb {
                 .setFragment(true);
         long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
         long revision = from;
-        try (var stream = remote.stream("Watch/Watch")) {
+        try (var stream = remote.stream(WatchGrpc.getWatchMethod())) {
             stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
             show(prefixes, revision, 0);
             for (long shown = System.nanoTime(); ; ) {

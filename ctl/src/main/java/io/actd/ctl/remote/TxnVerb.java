@@ -4,10 +4,10 @@ import io.actd.ctl.cli.Failure;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.Compare.CompareResult;
 import io.actd.protocol.api.Compare.CompareTarget;
+import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
-import io.actd.protocol.api.TxnResponse;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -54,7 +54,7 @@ final class TxnVerb extends Verb {
         for (var line : part("compares:", input)) request.addCompare(compare(line));
         for (var line : part("success requests (get, put, del):", input)) request.addSuccess(operation(line));
         for (var line : part("failure requests (get, put, del):", input)) request.addFailure(operation(line));
-        var answer = ask("KV/Txn", request.build(), TxnResponse.parser());
+        var answer = ask(KVGrpc.getTxnMethod(), request.build());
         return show(
                 answer,
                 () -> {

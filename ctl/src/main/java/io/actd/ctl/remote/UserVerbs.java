@@ -1,22 +1,16 @@
 package io.actd.ctl.remote;
 
 import io.actd.ctl.cli.Failure;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleGetRequest;
-import io.actd.protocol.api.AuthRoleGetResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
-import io.actd.protocol.api.AuthUserAddResponse;
 import io.actd.protocol.api.AuthUserChangePasswordRequest;
-import io.actd.protocol.api.AuthUserChangePasswordResponse;
 import io.actd.protocol.api.AuthUserDeleteRequest;
-import io.actd.protocol.api.AuthUserDeleteResponse;
 import io.actd.protocol.api.AuthUserGetRequest;
 import io.actd.protocol.api.AuthUserGetResponse;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.protocol.api.AuthUserGrantRoleResponse;
 import io.actd.protocol.api.AuthUserListRequest;
-import io.actd.protocol.api.AuthUserListResponse;
 import io.actd.protocol.api.AuthUserRevokeRoleRequest;
-import io.actd.protocol.api.AuthUserRevokeRoleResponse;
 import io.actd.protocol.auth.UserAddOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -82,7 +76,7 @@ final class UserVerbs extends Group {
             } else {
                 request.setName(name).setPassword(typed(interactive, name));
             }
-            var answer = ask("Auth/UserAdd", request.build(), AuthUserAddResponse.parser());
+            var answer = ask(AuthGrpc.getUserAddMethod(), request.build());
             return done(answer, answer.getHeader(), "User " + request.getName() + " created");
         }
     }
@@ -94,7 +88,7 @@ final class UserVerbs extends Group {
             requireWords(1, 1, "user delete command requires user name as its argument");
             var request =
                     AuthUserDeleteRequest.newBuilder().setName(words.getFirst()).build();
-            var answer = ask("Auth/UserDelete", request, AuthUserDeleteResponse.parser());
+            var answer = ask(AuthGrpc.getUserDeleteMethod(), request);
             return done(answer, answer.getHeader(), "User " + words.getFirst() + " deleted");
         }
     }
@@ -110,9 +104,8 @@ final class UserVerbs extends Group {
             requireFormat("simple", "json", "protobuf");
             var name = words.getFirst();
             var answer = ask(
-                    "Auth/UserGet",
-                    AuthUserGetRequest.newBuilder().setName(name).build(),
-                    AuthUserGetResponse.parser());
+                    AuthGrpc.getUserGetMethod(),
+                    AuthUserGetRequest.newBuilder().setName(name).build());
             if (!detail) {
                 return show(answer, () -> line("User: " + name + "\nRoles:" + spaced(answer)), null);
             }
@@ -120,9 +113,8 @@ final class UserVerbs extends Group {
             for (var role : answer.getRolesList()) {
                 line("");
                 var found = ask(
-                        "Auth/RoleGet",
-                        AuthRoleGetRequest.newBuilder().setRole(role).build(),
-                        AuthRoleGetResponse.parser());
+                        AuthGrpc.getRoleGetMethod(),
+                        AuthRoleGetRequest.newBuilder().setRole(role).build());
                 show(found, () -> RoleVerbs.shown(this, role, found), null);
             }
             return 0;
@@ -139,7 +131,7 @@ final class UserVerbs extends Group {
         int run() {
             requireWords(0, 0, "user list command requires no arguments");
             requireFormat("simple", "json", "protobuf");
-            var answer = ask("Auth/UserList", AuthUserListRequest.getDefaultInstance(), AuthUserListResponse.parser());
+            var answer = ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
             return show(answer, () -> answer.getUsersList().forEach(this::line), null);
         }
     }
@@ -159,7 +151,7 @@ final class UserVerbs extends Group {
             var name = words.getFirst();
             var request =
                     AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(typed(interactive, name));
-            var answer = ask("Auth/UserChangePassword", request.build(), AuthUserChangePasswordResponse.parser());
+            var answer = ask(AuthGrpc.getUserChangePasswordMethod(), request.build());
             return done(answer, answer.getHeader(), "Password updated");
         }
     }
@@ -173,7 +165,7 @@ final class UserVerbs extends Group {
                     .setUser(words.get(0))
                     .setRole(words.get(1))
                     .build();
-            var answer = ask("Auth/UserGrantRole", request, AuthUserGrantRoleResponse.parser());
+            var answer = ask(AuthGrpc.getUserGrantRoleMethod(), request);
             return done(answer, answer.getHeader(), "Role " + words.get(1) + " is granted to user " + words.get(0));
         }
     }
@@ -187,7 +179,7 @@ final class UserVerbs extends Group {
                     .setName(words.get(0))
                     .setRole(words.get(1))
                     .build();
-            var answer = ask("Auth/UserRevokeRole", request, AuthUserRevokeRoleResponse.parser());
+            var answer = ask(AuthGrpc.getUserRevokeRoleMethod(), request);
             return done(answer, answer.getHeader(), "Role " + words.get(1) + " is revoked from user " + words.get(0));
         }
     }

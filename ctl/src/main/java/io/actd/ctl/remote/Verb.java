@@ -2,13 +2,13 @@ package io.actd.ctl.remote;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import io.actd.ctl.cli.Failure;
 import io.actd.ctl.cli.Runner;
 import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -67,8 +67,8 @@ abstract class Verb implements Callable<Integer> {
         return remote;
     }
 
-    final <M extends Message> M ask(String method, Message request, Parser<M> answers) {
-        return remote().call(method, request, answers);
+    final <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
+        return remote().call(method, request);
     }
 
     // ---- output

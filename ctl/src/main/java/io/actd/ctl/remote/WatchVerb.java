@@ -6,6 +6,7 @@ import io.actd.ctl.rpc.Remote;
 import io.actd.ctl.rpc.RpcException;
 import io.actd.ctl.rpc.RpcStream;
 import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -55,7 +56,7 @@ final class WatchVerb extends Verb {
     @Option(names = "--progress-notify", description = "also prints how far the server is")
     boolean progressNotify;
 
-    private final Set<RpcStream> open = ConcurrentHashMap.newKeySet();
+    private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
 
     @Override
     int run() {
@@ -128,7 +129,7 @@ final class WatchVerb extends Verb {
         boolean begun = false;
         while (true) {
             try (var remote = new Remote(flags().settings());
-                    var stream = remote.stream("Watch/Watch")) {
+                    var stream = remote.stream(WatchGrpc.getWatchMethod())) {
                 create.setStartRevision(position.resume());
                 stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
                 open.add(stream);
@@ -145,8 +146,8 @@ final class WatchVerb extends Verb {
         }
     }
 
-    private @Nullable WatchResponse next(RpcStream stream) {
-        return stream.next(WatchResponse.parser(), Long.MAX_VALUE);
+    private @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream) {
+        return stream.next(Long.MAX_VALUE);
     }
 
     private static void waitAWhile() {

@@ -1,19 +1,16 @@
 package io.actd.ctl.rpc;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
+import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthenticateRequest;
-import io.actd.protocol.api.AuthenticateResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +53,7 @@ public final class Remote implements AutoCloseable {
     }
 
     private final Settings settings;
-    private @Nullable SSLContext tls;
-    private @Nullable Http2 connection;
-    private @Nullable URI reached;
+    private @Nullable ManagedChannel channel;
     private @Nullable String token;
 
     public Remote(Settings settings) {
@@ -70,35 +65,35 @@ public final class Remote implements AutoCloseable {
         return settings;
     }
 
-    /** Calls a method, e.g. {@code KV/Put}, and waits for its single answer. */
-    public <M extends Message> M call(String method, Message request, Parser<M> answers) {
-        return call(method, request, answers, settings.callTimeout);
+    /** Calls a unary method, and waits for its response. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, settings.callTimeout);
     }
 
     /** Calls a method with another time-out; zero: none. */
-    public <M extends Message> M call(String method, Message request, Parser<M> answers, Duration timeout) {
-        try (var stream = open(connected(), method, timeout)) {
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        try (var stream = open(method, timeout)) {
             stream.send(request, true);
             long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
-            var answer = stream.next(answers, nanos);
+            var answer = stream.next(nanos);
             if (answer == null) throw new RpcException(RpcException.UNKNOWN, "no answer");
-            stream.next(answers, nanos);
+            stream.next(nanos);
             return answer;
         }
     }
 
     /** Sends all requests at once, and returns the answers in the order of the requests. */
-    public <M extends Message> List<M> callAll(String method, List<? extends Message> requests, Parser<M> answers) {
-        var streams = new ArrayList<RpcStream>();
-        var all = new ArrayList<M>();
+    public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests) {
+        var streams = new ArrayList<RpcStream<Q, R>>();
+        var all = new ArrayList<R>();
         try {
             for (var request : requests) {
-                var stream = open(connected(), method, settings.callTimeout);
+                var stream = open(method, settings.callTimeout);
                 streams.add(stream);
                 stream.send(request, true);
             }
             for (var stream : streams) {
-                var answer = stream.next(answers, settings.callTimeout.toNanos());
+                var answer = stream.next(settings.callTimeout.toNanos());
                 if (answer != null) all.add(answer);
             }
             return all;
@@ -108,58 +103,44 @@ public final class Remote implements AutoCloseable {
     }
 
     /**
-     * Begins a call with many answers or requests, on its own connection.
+     * Begins a call with many answers or requests; {@link #close} ends it.
      *
      * @param headers names and values
      */
-    public RpcStream stream(String method, String... headers) {
-        connected(); // also logs in
-        return open(connect(), method, Duration.ZERO, headers).alone();
+    public <Q, R> RpcStream<Q, R> stream(MethodDescriptor<Q, R> method, String... headers) {
+        return open(method, Duration.ZERO, headers);
     }
 
-    private RpcStream open(Http2 to, String method, Duration timeout, String... more) {
-        var endpoint = Objects.requireNonNull(reached);
-        var authority = endpoint.getHost() == null ? "localhost" : endpoint.getHost() + ":" + endpoint.getPort();
-        var headers = new ArrayList<>(List.of(
-                ":method",
-                "POST",
-                ":scheme",
-                isSecure(endpoint) ? "https" : "http",
-                ":path",
-                (method.contains(".") ? "/" : "/etcdserverpb.") + method,
-                ":authority",
-                authority,
-                "te",
-                "trailers",
-                "content-type",
-                "application/grpc",
-                "user-agent",
-                "actdctl"));
-        if (!timeout.isZero()) headers.addAll(List.of("grpc-timeout", Math.min(timeout.toMillis(), 99_999_999) + "m"));
-        if (token != null) headers.addAll(List.of("token", token));
-        headers.addAll(List.of(more));
-        return to.open(headers);
+    private <Q, R> RpcStream<Q, R> open(MethodDescriptor<Q, R> method, Duration timeout, String... more) {
+        var connected = connected();
+        var headers = new Metadata();
+        if (token != null) headers.put(key("token"), token);
+        for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
+        return new RpcStream<>(connected, method, timeout, headers);
     }
 
-    private static boolean isSecure(URI endpoint) {
-        return "https".equals(endpoint.getScheme());
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    private Http2 connected() {
-        var known = connection;
+    private ManagedChannel connected() {
+        var known = channel;
         if (known != null) return known;
-        var made = connect();
-        connection = made;
+        try {
+            known = connect();
+        } catch (InterruptedException e) {
+            throw new RpcException(RpcException.CANCELLED, "interrupted");
+        }
+        channel = known;
         if (token == null && !settings.user.isEmpty()) login();
-        return made;
+        return known;
     }
 
     /** Logs in. Like etcdctl, it ignores that a server has no authentication (spec CT-3). */
     private void login() {
         var who = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
         try {
-            token = call("Auth/Authenticate", who.build(), AuthenticateResponse.parser())
-                    .getToken();
+            token = call(AuthGrpc.getAuthenticateMethod(), who.build()).getToken();
         } catch (RpcException e) {
             if (!e.text().equals("etcdserver: authentication is not enabled")) throw new LoginFailed(e.text());
         }
@@ -176,59 +157,35 @@ public final class Remote implements AutoCloseable {
 
     /**
      * Connects to the first endpoint that answers; tries all of them again until the dial time-out, unless each one
-     * failed for a reason that stays, such as its certificate.
+     * failed for a reason that stays, such as its certificate. Each attempt may take the whole time-out, so that a silent
+     * endpoint does not use up the time of the next.
      */
-    private Http2 connect() {
+    private ManagedChannel connect() throws InterruptedException {
         long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
         while (true) {
             String why = "";
             boolean mayPass = false;
             for (var endpoint : settings.endpoints) {
                 try {
-                    long left = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
-                    if (isSecure(endpoint) && tls == null) tls = settings.trust.context();
-                    var wire = Wire.connect(endpoint, isSecure(endpoint) ? tls : null, !settings.trust.anybody(), (int)
-                            Math.min(left, 60_000));
-                    reached = endpoint;
-                    return new Http2(wire);
+                    // As with etcdctl, a slow server has the time of a call if there is no other one to try.
+                    var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
+                    return Channels.connect(
+                            endpoint,
+                            settings.trust,
+                            settings.dialTimeout.plus(extra).toNanos());
                 } catch (IOException e) {
-                    why = "cannot reach " + endpoint + ": " + reason(e);
-                    mayPass |= !(e instanceof SSLException);
+                    why = "cannot reach " + endpoint + ": " + e.getMessage();
+                    mayPass |= !(e.getCause() instanceof SSLException);
                 }
             }
             if (!mayPass || System.nanoTime() + PAUSE_MILLIS * 1_000_000 - deadline > 0)
                 throw new RpcException(RpcException.UNAVAILABLE, why);
-            pause();
-        }
-    }
-
-    private static void pause() {
-        try {
             Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            throw new RpcException(RpcException.CANCELLED, "interrupted");
         }
-    }
-
-    /** The reason of a failed connection, with advice where possible. */
-    static String reason(IOException failure) {
-        var text = String.valueOf(failure.getMessage());
-        return switch (failure) {
-            case UnknownHostException unknown -> "unknown host";
-            case ConnectException refused -> "nobody listens there; is the server running, and is --endpoints right?";
-            case SSLException plain
-            when text.contains("Unsupported or unrecognized") -> "the server does not speak TLS: use http://";
-            case SSLException untrusted
-            when text.contains("PKIX") -> "its certificate is not trusted: name the authority with --cacert";
-            case SSLException unnamed
-            when text.contains("certificate_required") || text.contains("bad_certificate") ->
-                "the server wants a certificate: use --cert and --key";
-            default -> text;
-        };
     }
 
     @Override
     public void close() {
-        if (connection != null) connection.close();
+        if (channel != null) channel.shutdownNow();
     }
 }

@@ -2,22 +2,17 @@ package io.actd.ctl.rpc;
 
 import io.actd.client.Pem;
 import io.actd.ctl.cli.Failure;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.X509Certificate;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,45 +27,24 @@ public record Trust(
         @Nullable Path certificate,
         @Nullable Path key,
         boolean anybody) {
-    SSLContext context() throws IOException {
+    SslContext context() throws IOException {
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         try {
-            var context = SSLContext.getInstance("TLS");
-            context.init(identity(), anybody ? new TrustManager[] {new Anybody()} : trusted(), null);
-            return context;
+            if (anybody) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            else if (authorities != null) builder.trustManager(Pem.certificates(authorities));
+            if (certificate != null && key != null) {
+                var chain = Pem.certificates(certificate);
+                var own = Pem.key(key);
+                if (!belongTogether(own, chain.getFirst().getPublicKey())) {
+                    throw Failure.badArguments("tls: private key does not match public key: " + key
+                            + " does not belong to " + certificate);
+                }
+                builder.keyManager(own, chain);
+            }
         } catch (GeneralSecurityException e) {
             throw new IOException("certificates can not be used: " + e.getMessage(), e);
         }
-    }
-
-    private static KeyStore store() throws IOException, GeneralSecurityException {
-        var store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
-    }
-
-    private TrustManager @Nullable [] trusted() throws IOException, GeneralSecurityException {
-        if (authorities == null) return null;
-        var store = store();
-        int number = 0;
-        for (var authority : Pem.certificates(authorities)) store.setCertificateEntry("ca" + number++, authority);
-        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
-    }
-
-    private KeyManager @Nullable [] identity() throws IOException, GeneralSecurityException {
-        if (certificate == null || key == null) return null;
-        var store = store();
-        var chain = Pem.certificates(certificate).toArray(X509Certificate[]::new);
-        var own = Pem.key(key);
-        if (!belongTogether(own, chain[0].getPublicKey())) {
-            throw Failure.badArguments(
-                    "tls: private key does not match public key: " + key + " does not belong to " + certificate);
-        }
-        store.setKeyEntry("client", own, new char[0], chain);
-        var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, new char[0]);
-        return factory.getKeyManagers();
+        return builder.build();
     }
 
     /** Whether the public key accepts a signature of the private key. */
@@ -89,32 +63,6 @@ public record Trust(
             return verifier.verify(signer.sign());
         } catch (GeneralSecurityException e) {
             return false;
-        }
-    }
-
-    /** For {@code --insecure-skip-tls-verify}. */
-    private static final class Anybody extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
         }
     }
 }
