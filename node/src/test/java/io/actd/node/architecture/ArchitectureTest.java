@@ -159,7 +159,6 @@ class ArchitectureTest {
                 }
             }
         }
-        found.removeIf(use -> use.startsWith("org.apache.pekko.http.impl.engine.")); // the client port
         found.remove("org.apache.pekko.remote.artery.tcp in TcpFraming.java");
         assertEquals(List.of(), List.copyOf(found));
     }
