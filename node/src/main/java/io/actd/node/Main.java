@@ -20,7 +20,6 @@ import io.actd.node.log.Logging;
 import io.actd.node.run.Exit;
 import io.actd.node.run.Node;
 import io.actd.node.run.StartException;
-import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLConnection;
@@ -47,9 +46,9 @@ public final class Main {
     public static void main(String[] args) {
         // Pekko reads the manifests of all jars at its start. They would stay in memory, 10 MB of them.
         URLConnection.setDefaultUseCaches("jar", false);
-        // Netty samples buffers for leaks by default, which slows every write to a socket.
-        if (System.getProperty("io.netty.leakDetection.level") == null)
-            ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+        // Netty samples buffers for leaks by default, which slows every write to a socket. Its setter would log before
+        // the log is set up.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // A broken invariant ends the process on whatever thread it is found, so no stream or future can hide it.
         Invariant.whenBroken(broken -> PROCESS.ended(Exit.FAILED, String.valueOf(broken.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
