@@ -135,8 +135,7 @@ final class ClusterExecutor {
         if (another) return Done.refused(Refusal.TOO_MANY_LEARNERS);
         var before = cluster.membership();
         var heir = context.member();
-        cluster.remove(lost.getID());
-        cluster.put(heir.toBuilder().setIsLearner(true).build(), new Seat(heir.getID(), toVote));
+        cluster.replace(lostId, heir.toBuilder().setIsLearner(true).build(), new Seat(heir.getID(), toVote));
         return changedSince(before);
     }
 

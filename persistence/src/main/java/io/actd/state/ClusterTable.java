@@ -147,20 +147,34 @@ final class ClusterTable implements MemberTable {
 
     /** The same, in this seat. */
     void put(Member member, Seat seat) {
+        put(member, seat, member.getID());
+    }
+
+    private void put(Member member, Seat seat, long insteadOf) {
         seat(member.getID(), seat);
         backend.put(Bucket.MEMBERS, Rows.hex(member.getID()), MemberJson.member(member, seat));
-        var others = without(member.getID());
+        var others = without(insteadOf);
         others.add(member);
         replaceAndStore(others);
     }
 
     /** Removes a member for ever (spec H-7). */
     void remove(long memberId) {
+        markRemoved(memberId);
+        replaceAndStore(without(memberId));
+    }
+
+    /** Removes one member and adds another. {@link #all} has exactly one of the two at all times. */
+    void replace(long memberId, Member successor, Seat seat) {
+        markRemoved(memberId);
+        put(successor, seat, memberId);
+    }
+
+    private void markRemoved(long memberId) {
         backend.delete(Bucket.MEMBERS, Rows.hex(memberId));
         backend.put(Bucket.MEMBERS_REMOVED, Rows.hex(memberId), REMOVED);
         removed.add(memberId);
         seat(memberId, Seat.PLAIN);
-        replaceAndStore(without(memberId));
     }
 
     /**
