@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * fails it is not restarted, and later questions get no answer.
  */
 public final class ClusterDirectory {
-    /** The name of this actor below {@code /system}. Other processes find the actor by this name, so it must never change. */
+    /** The name of this actor below {@code /system}. */
     public static final String NAME = "actd-members";
 
     private ClusterDirectory() {}

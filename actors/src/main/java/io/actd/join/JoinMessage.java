@@ -6,18 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages between {@link ClusterEnquiry} and {@link ClusterDirectory}, encoded by {@link JoinSerializer}. */
+/** Messages between {@link ClusterEnquiry} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
 public sealed interface JoinMessage {
     /**
      * @param about id of the member that asks, 0 if it does not know it yet
      * @param replacement disk without a log that is to take that member's place; 0: none
      */
-    record ClusterQuestion(long about, long replacement, ActorRef<ClusterAnswer> replyTo) implements JoinMessage {
-        /** A question that asks for no place. */
-        public ClusterQuestion(long about, ActorRef<ClusterAnswer> replyTo) {
-            this(about, 0, replyTo);
-        }
-    }
+    record ClusterQuestion(long about, long replacement, ActorRef<ClusterAnswer> replyTo) implements JoinMessage {}
 
     /** The answer to a {@link ClusterQuestion}. */
     sealed interface ClusterAnswer extends JoinMessage {}

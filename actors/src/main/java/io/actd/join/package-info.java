@@ -1,6 +1,6 @@
 /**
  * Lets a process learn about a cluster that it is not part of yet, or no longer. It asks a member by address, and the member
- * answers from applied state. All other messages between members go through {@code io.actd.peer}, which only knows ids.
+ * answers from applied state. Each question has a connection of its own to the peer port.
  *
  * <pre>
  *   ClusterEnquiry ── ClusterQuestion ──▶ ClusterDirectory (one on each member)

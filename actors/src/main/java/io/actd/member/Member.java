@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -91,6 +92,8 @@ public final class Member {
     private MemberEnd end = MemberEnd.STOPPED;
     private boolean removed;
     private Runnable goodbye = () -> {};
+
+    private Supplier<List<String>> ownPeerUrls = List::of;
 
     private Member(
             ActorContext<Command> context,
@@ -189,6 +192,7 @@ public final class Member {
         var self = context.getSelf();
         var actors = new MemberActors(context, config, parts, opened, door, pending, listener(door, self));
         goodbye = actors::sayGoodbye;
+        ownPeerUrls = actors::ownPeerUrls;
         onOpened.accept(door);
         for (var stopper : stoppers) self.tell(new Stop(stopper));
         stoppers.clear();
@@ -286,7 +290,7 @@ public final class Member {
 
     /** Whether another member has this one's peer URLs, because its disk was taken for lost or its place was given away. */
     private boolean isReplaced() {
-        var urls = config.self().getPeerURLsList();
+        var urls = ownPeerUrls.get();
         return door.state().members().all().stream()
                 .anyMatch(other -> other.getPeerURLsList().equals(urls));
     }

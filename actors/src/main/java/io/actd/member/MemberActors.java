@@ -22,6 +22,7 @@ import io.actd.snapshot.SnapshotSource;
 import io.actd.supervision.Supervised;
 import io.actd.watch.WatchHub;
 import io.actd.watch.WatchSettings;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -214,6 +215,11 @@ final class MemberActors {
                 peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID()));
             }
         }
+    }
+
+    /** This member's peer URLs in the last membership that had it. */
+    List<String> ownPeerUrls() {
+        return roster.ownPeerUrls();
     }
 
     /** Compares the store with those of the other members; see {@link CorruptionWatch.CheckBeforeServing}. */

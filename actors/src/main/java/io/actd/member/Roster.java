@@ -20,6 +20,7 @@ final class Roster implements Runnable {
     private final PeerTransport peers;
     private final Connections connections;
     private final Runnable onRemoved;
+    private volatile List<String> ownPeerUrls;
 
     Roster(MemberConfig config, MemberTable members, PeerTransport peers, Connections connections, Runnable onRemoved) {
         this.self = config.self().getID();
@@ -28,6 +29,12 @@ final class Roster implements Runnable {
         this.peers = peers;
         this.connections = connections;
         this.onRemoved = onRemoved;
+        this.ownPeerUrls = config.self().getPeerURLsList();
+    }
+
+    /** From the last membership that had this member; the flags may differ at a restart. */
+    List<String> ownPeerUrls() {
+        return ownPeerUrls;
     }
 
     @Override
@@ -38,6 +45,7 @@ final class Roster implements Runnable {
         var addresses = new ArrayList<PeerAddress>();
         for (var member : known) {
             ids.add(member.getID());
+            if (member.getID() == self) ownPeerUrls = member.getPeerURLsList();
             // An update may have removed all its URLs (spec M-9): then it can not be reached.
             if (member.getPeerURLsCount() > 0) {
                 addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));

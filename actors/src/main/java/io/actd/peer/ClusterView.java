@@ -25,14 +25,14 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.Subscribe;
-import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
-import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the Pekko cluster of the members and keeps a {@link ClusterSight} of it.
  *
- * <p>The seed nodes are the addresses of the members, the lowest member id first. That member founds the Pekko cluster
+ * <p>A member announces its address when it connects; until then the address is derived from its peer URLs. The seed nodes are the
+ * addresses of the members, the lowest member id first. That member founds the Pekko cluster
  * if it finds none. A peer that becomes unreachable is reported to the {@link PeerListener} as lost, no more. A node is
  * downed only if it is also no member any more and stays unreachable for a while.
  */
@@ -42,15 +42,18 @@ final class ClusterView extends AbstractMatchingBehavior<ClusterView.Command> {
     /** The members in the applied membership. */
     record Members(Collection<PeerAddress> members) implements Command {}
 
+    /** @param arteryUrl empty if that member takes no part in the Pekko cluster */
+    record Announced(long memberId, String arteryUrl) implements Command {}
+
     private record MemberSeen(ClusterEvent.MemberEvent event) implements Command {}
 
     private record ReachabilitySeen(ClusterEvent.ReachabilityEvent event) implements Command {}
 
-    /** Artery no longer sends to that actor system: it shut down in good order, or Artery has quarantined it. */
-    private record Gone(Address address) implements Command {}
+    private record Quarantined(Address by) implements Command {}
 
     private record Forget(UniqueAddress removed) implements Command {}
 
+    private final long selfId;
     private final TimerScheduler<Command> timers;
     private final Cluster cluster;
     private final Consumer<ClusterSight> onSight;
@@ -60,17 +63,21 @@ final class ClusterView extends AbstractMatchingBehavior<ClusterView.Command> {
     private final Map<UniqueAddress, Member> seen = new HashMap<>();
     private final Set<UniqueAddress> unreachable = new HashSet<>();
     private Map<Long, Address> peers = Map.of();
-    private boolean joining;
+    private Collection<PeerAddress> members = List.of();
+    private final Map<Long, String> announced = new HashMap<>();
+    private List<Address> seeds = List.of();
     private ClusterSight sight = ClusterSight.NONE;
 
     private ClusterView(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
+            long selfId,
             Consumer<ClusterSight> onSight,
             PeerListener listener,
             PeerMetrics metrics) {
         super(context);
         context.setLoggerName(ClusterView.class); // with timers the logger would get another name
+        this.selfId = selfId;
         this.timers = timers;
         this.onSight = onSight;
         this.listener = listener;
@@ -85,49 +92,69 @@ final class ClusterView extends AbstractMatchingBehavior<ClusterView.Command> {
                 .tell(Subscribe.create(
                         context.messageAdapter(ClusterEvent.ReachabilityEvent.class, ReachabilitySeen::new),
                         ClusterEvent.ReachabilityEvent.class));
-        var events = context.getSystem().eventStream();
-        events.tell(new EventStream.Subscribe<>(
-                GracefulShutdownQuarantinedEvent.class,
-                context.messageAdapter(
-                        GracefulShutdownQuarantinedEvent.class,
-                        event -> new Gone(event.uniqueAddress().address()))));
-        events.tell(new EventStream.Subscribe<>(
-                QuarantinedEvent.class,
-                context.messageAdapter(
-                        QuarantinedEvent.class,
-                        event -> new Gone(event.uniqueAddress().address()))));
+        context.getSystem()
+                .eventStream()
+                .tell(new EventStream.Subscribe<>(
+                        ThisActorSystemQuarantinedEvent.class,
+                        context.messageAdapter(
+                                ThisActorSystemQuarantinedEvent.class,
+                                event -> new Quarantined(event.remoteAddress().address()))));
     }
 
     /** @param onSight called with each new view of the cluster, on the actor's thread */
-    static Behavior<Command> create(Consumer<ClusterSight> onSight, PeerListener listener, PeerMetrics metrics) {
+    static Behavior<Command> create(
+            long selfId, Consumer<ClusterSight> onSight, PeerListener listener, PeerMetrics metrics) {
         return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new ClusterView(context, timers, onSight, listener, metrics)));
+                Behaviors.withTimers(timers -> new ClusterView(context, timers, selfId, onSight, listener, metrics)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case Members(Collection<PeerAddress> members) -> onMembers(members);
+            case Members(Collection<PeerAddress> applied) -> onMembers(applied);
+            case Announced(long memberId, String arteryUrl) -> onAnnounced(memberId, arteryUrl);
             case MemberSeen(ClusterEvent.MemberEvent event) -> onMember(event.member());
             case ReachabilitySeen(ClusterEvent.ReachabilityEvent event) -> onReachability(event);
-            case Gone(Address address) -> onGone(address);
+            case Quarantined(Address by) ->
+                getContext()
+                        .getLog()
+                        .warn(
+                                "{} has quarantined this actor system: Pekko Cluster's view is stale until this member restarts. Raft is not affected",
+                                by);
             case Forget(UniqueAddress removed) -> onForget(removed);
         }
         publish();
         return this;
     }
 
-    private void onMembers(Collection<PeerAddress> members) {
-        var system = getContext().getSystem().name();
+    private void onMembers(Collection<PeerAddress> applied) {
+        members = applied;
+        announced.keySet().retainAll(applied.stream().map(PeerAddress::memberId).toList());
+        updateAddresses();
+    }
+
+    private void onAnnounced(long memberId, String arteryUrl) {
+        announced.put(memberId, arteryUrl);
+        updateAddresses();
+    }
+
+    private void updateAddresses() {
+        var system = getContext().getSystem();
+        boolean isolated = PeerConfig.arteryUrl(system.settings().config()).isEmpty();
+        var self = cluster.selfMember().address();
         var addresses = new HashMap<Long, Address>();
         for (var member : members) {
-            PeerUrl.canonical(member.peerUrls())
-                    .ifPresent(url -> addresses.put(member.memberId(), url.address(system)));
+            long id = member.memberId();
+            var urls = announced.containsKey(id)
+                    ? List.of(announced.get(id))
+                    : member.peerUrls().stream().sorted().toList();
+            if (id == selfId) addresses.put(id, self);
+            else if (!isolated) PeerUrl.forArtery(urls).ifPresent(url -> addresses.put(id, url.address(system.name())));
         }
         peers = addresses;
-        if (!joining && !peers.isEmpty()) {
-            joining = true;
-            var seeds = ids().stream().map(peers::get).toList();
+        var current = ids().stream().map(peers::get).distinct().toList();
+        if (!sight.joined() && !current.isEmpty() && !current.equals(seeds)) {
+            seeds = current;
             cluster.manager().tell(new JoinSeedNodes(seeds));
         }
         unreachable.forEach(this::considerForgetting);
@@ -165,18 +192,6 @@ final class ClusterView extends AbstractMatchingBehavior<ClusterView.Command> {
         if (!peers.isEmpty() && !peers.containsValue(away.address()) && !timers.isTimerActive(away)) {
             timers.startSingleTimer(away, new Forget(away), forgetAfter);
         }
-    }
-
-    /**
-     * Reports the peer at that address as lost. Messages to it are dropped silently until a new process there makes
-     * contact.
-     */
-    private void onGone(Address address) {
-        peers.forEach((id, known) -> {
-            if (!known.equals(address)) return;
-            metrics.sendFailed(id);
-            listener.lost(id);
-        });
     }
 
     private void onForget(UniqueAddress removed) {

@@ -3,48 +3,76 @@ package io.actd.peer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import java.util.Collection;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 
 /**
- * The Pekko settings of a member's actor system. Settings that do not depend on addresses are in {@code peer.conf},
- * each with its reason.
+ * The Pekko settings of a member's actor system, to put before all others. Those that do not depend on addresses are in
+ * {@code peer.conf}. All members' systems must have the same name.
  */
 public final class PeerConfig {
+    private static final String ARTERY = "pekko.remote.artery.";
+    private static final String ARTERY_URL = "actd.peer.artery-url";
+
     private PeerConfig() {}
 
     /**
-     * The settings to put before all others: {@code PeerConfig.of(…).withFallback(ConfigFactory.load())}. All members'
-     * systems must have the same name.
+     * Settings with Pekko Cluster.
      *
-     * @param listen URL that Artery binds: {@link PeerPort#arteryUrl}, or a peer URL in tests without links
-     * @param advertised the peer URLs that the other members know. A member with data takes them from the membership,
-     *     not from its flags. One of them becomes the address of the actor system; all members choose the same
-     * @throws IllegalArgumentException if a URL is malformed, if none can be advertised, or if only one of the two is
-     *     https
+     * @param bind a free port on loopback, to which the peer port relays Artery's connections
+     * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
+     *     https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a Pekko cluster of its own
      */
-    public static Config of(String listen, Collection<String> advertised) {
-        var bind = PeerUrl.parse(listen);
-        var canonical = PeerUrl.canonical(advertised)
-                .orElseThrow(() -> new IllegalArgumentException("no peer URL to advertise among " + advertised));
-        var addresses = ConfigFactory.parseMap(
-                Map.of(
-                        "pekko.remote.artery.transport", transport(bind, canonical),
-                        "pekko.remote.artery.bind.hostname", bind.host(),
-                        "pekko.remote.artery.bind.port", bind.port(),
-                        "pekko.remote.artery.canonical.hostname", canonical.host(),
-                        "pekko.remote.artery.canonical.port", canonical.port()),
-                "peer URLs");
-        var fixed = ConfigFactory.parseResources(
-                PeerConfig.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
-        return addresses.withFallback(fixed);
+    public static Config of(InetSocketAddress bind, List<String> urls) {
+        var loopback = new PeerUrl(false, bind.getAddress().getHostAddress(), bind.getPort());
+        var url = PeerUrl.forArtery(urls);
+        var canonical = url.orElse(loopback);
+        var addresses = Map.of(
+                ARTERY_URL,
+                url.map(PeerUrl::toString).orElse(""),
+                ARTERY + "transport",
+                canonical.tls() ? "tls-tcp" : "tcp",
+                ARTERY + "bind.hostname",
+                loopback.uriHost(),
+                ARTERY + "bind.port",
+                loopback.port(),
+                ARTERY + "canonical.hostname",
+                canonical.uriHost(),
+                ARTERY + "canonical.port",
+                canonical.port());
+        return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
     }
 
-    /** With TLS the actor system needs an {@code SSLEngineProviderSetup}. */
-    private static String transport(PeerUrl bind, PeerUrl canonical) {
-        if (bind.tls() != canonical.tls()) {
-            throw new IllegalArgumentException("one of the peer URLs is http, the other https");
-        }
-        return bind.tls() ? "tls-tcp" : "tcp";
+    /** Settings without Artery and Pekko Cluster. Raft needs neither. */
+    public static Config withoutCluster() {
+        var local = Map.ofEntries(
+                Map.entry(ARTERY_URL, ""),
+                Map.entry("pekko.actor.provider", "local"),
+                Map.entry("pekko.extensions", List.of()),
+                Map.entry("pekko.management.http.routes.cluster-management", ""));
+        return ConfigFactory.parseMap(local).withFallback(defaults());
+    }
+
+    private static Config defaults() {
+        return ConfigFactory.parseResources(
+                PeerConfig.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
+    }
+
+    static boolean hasCluster(Config config) {
+        return config.getString("pekko.actor.provider").equals("cluster");
+    }
+
+    /** Empty if the other members cannot reach this actor system. */
+    static String arteryUrl(Config config) {
+        return config.getString(ARTERY_URL);
+    }
+
+    static InetSocketAddress arteryBindAddress(Config config) {
+        return new InetSocketAddress(config.getString(ARTERY + "bind.hostname"), config.getInt(ARTERY + "bind.port"));
+    }
+
+    static boolean arteryHasTls(Config config) {
+        return config.getString(ARTERY + "transport").equals("tls-tcp");
     }
 }

@@ -36,7 +36,7 @@ public sealed interface PeerMessage {
         public static boolean isPossible(List<Payload> payloads) {
             long bytes = 0;
             for (var payload : payloads) bytes += payload.bytes().length + Integer.BYTES;
-            return payloads.size() == 1 || bytes <= Envelopes.PIECE_BYTES;
+            return payloads.size() == 1 || bytes <= MAX_FORWARDED_BYTES;
         }
 
         @Override
@@ -51,7 +51,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * One slice of a copy of the store, on the large-message channel.
+     * One slice of a copy of the store, on the Pipeline channel.
      *
      * @param transferId id of this copy, chosen by the sender
      * @param mark applied index, term and membership of the copy
@@ -72,6 +72,9 @@ public sealed interface PeerMessage {
      * in its log would try to send it for ever.
      */
     int MAX_COMMAND_BYTES = 255 << 20;
+
+    /** A longer batch of forwarded proposals is sent as several messages. A single proposal may be longer. */
+    int MAX_FORWARDED_BYTES = 1 << 20;
 
     /** A slice is never longer than this. */
     int MAX_CHUNK_BYTES = 1 << 20;

@@ -13,10 +13,9 @@ public interface PeerMetrics {
     default void sendFailed(long peer) {}
 
     /**
-     * A packet arrived and was dropped: it was of another cluster, for another member, damaged, or of an unknown
-     * version.
+     * A message or handshake was dropped: it was of another cluster, for another member, damaged, or of an unknown type.
      *
-     * @param peer the sender, 0 if that could not be read
+     * @param peer the sender; 0 for the handshake of an unknown member
      */
     default void receiveFailed(long peer) {}
 

@@ -1,179 +1,232 @@
 package io.actd.peer;
 
-import io.actd.socket.Acceptor;
-import io.actd.socket.Connection;
-import io.actd.socket.Wire;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLEngine;
-import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.remote.RemoteActorRefProvider;
-import org.apache.pekko.remote.artery.ArteryTransport;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
-import org.apache.pekko.util.ByteString;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the connections of other members. It reads those of their {@link Link}s itself, and passes all others on to Artery, which
- * listens on loopback (ADR 15).
+ * Accepts the connections of other members, and reads their handshake requests. Artery's connections go to the {@link ArteryRelay}.
  *
  * <pre>
- *   Link                     PeerPort
- *     ── "actd" ───────────────▶
- *     ◀──────────────── "actd" ──
- *     ◀─── handshake of TLS ───▶     if the peer URLs are https
- *     ◀───────────────── beat ──     one byte, at once and then every second
- *     ── length, packet ───────▶     the length has four bytes, the most significant first
+ *   Dialer                        PeerPort
+ *     ◀──── TLS handshake ──────────▶     for https and unixs URLs
+ *     ── "actd", HandshakeRequest ──▶
+ *     ◀────────── HandshakeResponse ─
+ *     ◀──── Envelope, … ────────────▶     if the request opened a channel
  * </pre>
+ *
+ * <p>Until its handshake is complete, a connection is limited in time and bytes, and counts toward {@link #MAX_PENDING}.
  */
-public final class PeerPort {
-    /** Shorter than Artery's greeting and a header of TLS: members of older versions wait for more, and log nothing. */
-    static final ByteString GREETING = ByteString.fromString("actd");
+final class PeerPort {
+    /** "actd" in ASCII. */
+    static final int PREFACE = 0x61637464;
 
-    /** A link that hears no beat for so long connects anew. */
-    static final Duration SILENCE = Duration.ofSeconds(5);
+    static final int MAX_PENDING = 128;
 
-    /** Each may hold one incomplete packet. */
-    static final int MOST_LINKS = 32;
+    private final PeerIo io;
+    private final TlsProvider tls;
+    private final @Nullable ArteryRelay relay;
+    private final RateLimitedLogger log;
+    private final BiConsumer<Channel, HandshakeRequest> onRequest;
+    private final ConnectionLimiter pending = new ConnectionLimiter(MAX_PENDING);
 
-    private static final ByteString BEAT = ByteString.fromString(".");
-    private static final Duration BETWEEN_BEATS = Duration.ofSeconds(1);
-    private static final String LOOPBACK = "127.0.0.1";
-    private static final int BACKLOG = 128;
-
-    private final ActorSystem system;
-    private final Consumer<Packet> inbox;
-    private final InetSocketAddress artery;
-    private final @Nullable SSLEngineProvider tls;
-    private final Crowd<Connection> silent =
-            new Crowd<>(BoundedFraming.MOST_SILENT_CONNECTIONS, "too many connections are silent", Connection::close);
-    private final Crowd<Connection> links =
-            new Crowd<>(MOST_LINKS, "too many members are connected", Connection::close);
-
-    PeerPort(ActorSystem system, Consumer<Packet> inbox) {
-        this.system = system;
-        this.inbox = inbox;
-        this.tls = tls(system);
-        var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) system).provider();
-        var bound = ((ArteryTransport) provider.transport()).bindAddress();
-        this.artery = new InetSocketAddress(LOOPBACK, bound.address().getPort().orElseThrow());
+    /**
+     * @param relay null if Artery does not run
+     * @param onRequest runs on the event loop; must respond and close, or add a {@link Connection} to the pipeline
+     */
+    PeerPort(
+            PeerIo io,
+            TlsProvider tls,
+            @Nullable ArteryRelay relay,
+            RateLimitedLogger log,
+            BiConsumer<Channel, HandshakeRequest> onRequest) {
+        this.io = io;
+        this.tls = tls;
+        this.relay = relay;
+        this.log = log;
+        this.onRequest = onRequest;
     }
 
-    /** The URL at which Artery must listen behind a peer port; see {@link PeerConfig#of}. */
-    public static String arteryUrl(boolean tls) {
-        return (tls ? "https://" : "http://") + LOOPBACK + ":0";
+    /** Listens until the {@link PeerIo} is closed. Blocks. */
+    void listen(PeerUrl url) throws IOException {
+        var socketFile = new File(url.host());
+        // As in etcd, the socket of an earlier process is replaced.
+        if (url.unix() && !socketFile.isFile() && !socketFile.isDirectory()) socketFile.delete();
+        var bound = new ServerBootstrap()
+                .group(io.eventLoop)
+                .channelFactory(() -> url.unix() ? new NioServerDomainSocketChannel() : new NioServerSocketChannel())
+                .childOption(ChannelOption.AUTO_READ, !url.tls())
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(new ProtocolDetector(url.tls()));
+                    }
+                })
+                .bind(bindAddress(url))
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) throw new IOException(PeerIo.describe(bound.cause()), bound.cause());
+        io.listeners.add(bound.channel());
+        if (url.unix()) bound.channel().closeFuture().addListener(closed -> socketFile.delete());
     }
 
-    /** The TLS of Artery, which links use too. Null if the peer URLs are {@code http}. */
-    static @Nullable SSLEngineProvider tls(ActorSystem system) {
-        if (system.settings()
-                .config()
-                .getString("pekko.remote.artery.transport")
-                .equals("tcp")) return null;
-        var setup = system.settings().setup().get(SSLEngineProviderSetup.class).orElseThrow();
-        return setup.sslEngineProvider().apply((ExtendedActorSystem) system);
+    private static SocketAddress bindAddress(PeerUrl url) {
+        if (url.unix()) return UnixDomainSocketAddress.of(url.host());
+        return url.host().isEmpty() ? new InetSocketAddress(url.port()) : new InetSocketAddress(url.host(), url.port());
     }
 
-    /** Listens at this address until the actor system ends. */
-    public void listen(InetSocketAddress address) throws IOException {
-        new Acceptor(system, address, Integer.MAX_VALUE, BACKLOG, this::serve);
-    }
-
-    private void serve(Connection connection) {
-        silent.add(connection);
-        connection.closed().whenComplete((done, reason) -> silent.remove(connection));
-        connection.read(first -> connection.execute(system, () -> {
-            if (first.isEmpty()) connection.close();
-            else if (first.equals(GREETING)) serveLink(connection);
-            else passOn(connection, first);
-        }));
-    }
-
-    /** The connection counts as silent until Artery has it. There {@link BoundedFraming} limits it. */
-    private void passOn(Connection connection, ByteString first) {
-        try {
-            var inner = Connection.dial(system, artery, connected -> {
-                silent.remove(connection);
-                connection.relay(first, connected);
-            });
-            connection.closed().whenComplete((done, reason) -> inner.close());
-            inner.closed().whenComplete((done, reason) -> connection.close());
-        } catch (IOException e) {
-            connection.reset(e);
+    private void reject(Channel channel, Throwable error) {
+        // A reset, as from a TCP health check, is not worth a line.
+        if (channel.isOpen() && (error instanceof DecoderException || error instanceof SSLException)) {
+            var remote = channel.remoteAddress();
+            var subject = remote instanceof InetSocketAddress tcp ? tcp.getHostString() : "unix";
+            log.warn(subject, "rejected connection on peer endpoint from " + remote + ": " + PeerIo.describe(error));
         }
+        channel.close();
     }
 
-    private void serveLink(Connection connection) {
-        connection.write(GREETING, () -> {});
-        var from = connection.client();
-        var engine = tls == null ? null : tls.createServerSSLEngine(from.getHostString(), from.getPort());
-        Wire.start(connection, ByteString.emptyByteString(), engine, system, new Frames(connection, engine));
-    }
+    /** Sets up TLS, and then replaces itself according to the first bytes. */
+    private final class ProtocolDetector extends ByteToMessageDecoder {
+        private final boolean secure;
+        /** True while another thread works for this connection. */
+        private boolean suspended;
 
-    /** Cuts the bytes of a link into packets. */
-    private final class Frames implements Wire.Handler {
-        private final Connection connection;
-        private final @Nullable SSLEngine engine;
-        private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
-
-        /** Null while the length is incomplete. */
-        private @Nullable ByteBuffer packet;
-
-        Frames(Connection connection, @Nullable SSLEngine engine) {
-            this.connection = connection;
-            this.engine = engine;
+        ProtocolDetector(boolean secure) {
+            this.secure = secure;
+            this.suspended = secure;
         }
 
         @Override
-        public void onOpen(Wire wire) throws IOException {
-            if (tls != null && engine != null) {
-                var refusal = tls.verifyServerSession(connection.client().getHostString(), engine.getSession());
-                if (refusal.isDefined()) throw new IOException(refusal.get());
-            }
-            silent.remove(connection);
-            links.add(connection);
-            Runnable beat = () -> {
-                if (wire.isDrained()) wire.write(BEAT);
-            };
-            beat.run();
-            var beats =
-                    system.scheduler().scheduleWithFixedDelay(BETWEEN_BEATS, BETWEEN_BEATS, beat, system.dispatcher());
-            connection.closed().whenComplete((done, reason) -> {
-                beats.cancel();
-                links.remove(connection);
+        public void handlerAdded(ChannelHandlerContext context) {
+            var channel = context.channel();
+            if (!pending.add(channel))
+                log.warn("pending", "too many connections on peer endpoint; closed the oldest incomplete one");
+            var timeout = channel.eventLoop()
+                    .schedule(
+                            () -> {
+                                if (pending.remove(channel)) channel.close();
+                            },
+                            PeerIo.HANDSHAKE_TIMEOUT.toNanos(),
+                            TimeUnit.NANOSECONDS);
+            channel.closeFuture().addListener(closed -> timeout.cancel(false));
+            if (secure)
+                offload(channel, io.handshakes, () -> io.sslHandler(tls.server()), ssl -> startTls(channel, ssl));
+        }
+
+        private void startTls(Channel channel, SslHandler ssl) {
+            channel.pipeline().addFirst(ssl);
+            channel.config().setAutoRead(true);
+            ssl.handshakeFuture().addListener(done -> {
+                if (!done.isSuccess()) {
+                    reject(channel, done.cause());
+                    return;
+                }
+                var session = ssl.engine().getSession();
+                var remote = channel.remoteAddress();
+                Callable<Channel> verify = () -> {
+                    tls.verifyClient(session, remote);
+                    return channel;
+                };
+                offload(channel, io.blocking, verify, this::resume);
             });
         }
 
+        private void resume(Channel channel) {
+            suspended = false;
+            channel.pipeline().context(SslHandler.class).fireChannelRead(Unpooled.EMPTY_BUFFER);
+        }
+
         @Override
-        public void onBytes(ByteString bytes) throws IOException {
-            var unread = bytes;
-            while (!unread.isEmpty()) {
-                var filling = packet == null ? length : packet;
-                unread = unread.drop(unread.copyToBuffer(filling));
-                if (filling.hasRemaining()) return;
-                if (packet == null) beginPacket();
-                else deliver(packet);
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            var channel = context.channel();
+            if (suspended && in.readableBytes() > FrameDecoder.SMALL_FRAME_BYTES)
+                throw new DecoderException("too much data");
+            if (suspended || in.readableBytes() < ArteryRelay.PREFACE_BYTES) return;
+            int preface = in.getInt(in.readerIndex());
+            if (preface == PREFACE) {
+                in.skipBytes(Integer.BYTES);
+                context.pipeline()
+                        .addLast(new FrameDecoder(), new FrameEncoder(), new RequestHandler())
+                        .remove(this);
+            } else if (relay != null && ArteryRelay.isPreface(preface)) {
+                suspended = true;
+                var bytes = new byte[ArteryRelay.PREFACE_BYTES];
+                in.readBytes(bytes);
+                offload(channel, io.blocking, () -> relay.connect(channel, bytes), artery -> {
+                    pending.remove(channel);
+                    relay.attach(channel, artery);
+                    context.pipeline().remove(this);
+                });
+            } else {
+                throw new DecoderException("not the peer protocol of actd");
             }
         }
 
-        private void beginPacket() throws IOException {
-            int bytes = length.getInt(0);
-            length.clear();
-            if (bytes <= 0 || bytes > Packet.MAX_BYTES) {
-                inbox.accept(new Packet.Unreadable("a wrong length"));
-                throw new IOException("a packet has a wrong length");
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+            reject(context.channel(), error);
+        }
+    }
+
+    /** Runs the task on the executor, and then continues on the event loop if the connection is still open. */
+    private <T> void offload(Channel channel, Executor executor, Callable<T> task, Consumer<T> then) {
+        executor.execute(() -> {
+            try {
+                if (!channel.isOpen()) return;
+                var result = task.call();
+                if (channel.isOpen())
+                    channel.eventLoop().execute(() -> {
+                        if (channel.isOpen()) then.accept(result);
+                    });
+            } catch (Exception e) {
+                if (channel.isOpen()) reject(channel, e);
             }
-            packet = ByteBuffer.allocate(bytes);
+        });
+    }
+
+    private final class RequestHandler extends SimpleChannelInboundHandler<ByteBuf> {
+        private boolean received;
+
+        RequestHandler() {
+            super(ByteBuf.class);
         }
 
-        private void deliver(ByteBuffer complete) {
-            packet = null;
-            inbox.accept(Reading.read(complete.flip()));
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
+            if (received) throw new DecoderException("unexpected frame");
+            received = true;
+            onRequest.accept(context.channel(), HandshakeRequest.parseFrom(frame.nioBuffer()));
+            if (context.pipeline().get(Connection.class) == null) return;
+            pending.remove(context.channel());
+            context.pipeline().remove(this);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+            reject(context.channel(), error);
         }
     }
 }

@@ -8,8 +8,8 @@ import java.util.Collection;
  */
 public interface PeerTransport {
     /**
-     * Sends without waiting. The message may be dropped, which is counted. Chunks of a snapshot use the large-message
-     * channel, all other messages the ordinary one, so that a copy of the store never delays a heartbeat.
+     * Sends without waiting. The message may be dropped, which is counted. Chunks of a snapshot use the Pipeline
+     * channel and all other messages the Stream channel, so that a snapshot does not delay a heartbeat.
      */
     void send(PeerMessage message);
 

@@ -3,55 +3,72 @@ package io.actd.peer;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.Address;
 
 /**
- * A peer URL, {@code http://HOST:PORT} or {@code https://HOST:PORT}.
+ * A peer URL: {@code http[s]://HOST:PORT} or {@code unix[s]://PATH}. Like etcd, and unlike {@link URI}, it accepts host names such as
+ * {@code etcd_1}.
  *
- * @param host as written, an IPv6 address in brackets
+ * @param host an IPv6 address without brackets; empty for all local addresses; the path of a Unix socket
+ * @param port -1 for a Unix socket
  */
 record PeerUrl(boolean tls, String host, int port) {
-    /** @throws IllegalArgumentException if the text is no such URL */
-    static PeerUrl parse(String text) {
-        URI uri;
+    private static final Pattern TCP = Pattern.compile("(?i)http(s?)://(?:\\[([^]]+)]|([^:/\\[]*)):(\\d{1,5})");
+    private static final Pattern UNIX = Pattern.compile("(?i)unix(s?):(?://)?(.+)");
+
+    /** Empty if the text is no peer URL; a membership may hold any text (spec M-9). */
+    static Optional<PeerUrl> parse(String text) {
+        var unix = UNIX.matcher(text);
+        if (unix.matches()) return Optional.of(new PeerUrl(!unix.group(1).isEmpty(), unix.group(2), -1));
+        var tcp = TCP.matcher(text);
+        if (!tcp.matches() || Integer.parseInt(tcp.group(4)) > 65535) return Optional.empty();
+        var host = tcp.group(2) == null ? tcp.group(3) : tcp.group(2).replace("%25", "%");
+        return Optional.of(new PeerUrl(!tcp.group(1).isEmpty(), host, Integer.parseInt(tcp.group(4))));
+    }
+
+    /** Skips texts that are no peer URL. */
+    static List<PeerUrl> parseAll(Collection<String> texts) {
+        return texts.stream().flatMap(text -> parse(text).stream()).toList();
+    }
+
+    /** The first URL that Pekko accepts as the address of an actor system. */
+    static Optional<PeerUrl> forArtery(Collection<String> texts) {
+        return parseAll(texts).stream().filter(PeerUrl::isStrictUri).findFirst();
+    }
+
+    private boolean isStrictUri() {
         try {
-            uri = new URI(text);
+            return !unix() && new URI(toString()).getHost() != null;
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("not a peer URL: " + text, e);
-        }
-        var scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
-        boolean tls = scheme.equals("https");
-        if ((!tls && !scheme.equals("http")) || uri.getHost() == null || uri.getPort() < 0) {
-            throw new IllegalArgumentException("a peer URL is http://HOST:PORT or https://HOST:PORT, not " + text);
-        }
-        return new PeerUrl(tls, uri.getHost(), uri.getPort());
-    }
-
-    /**
-     * The advertised URL that is the address of the member's actor system: the first in the order of characters, so
-     * that all members choose the same. Texts that are no peer URL are skipped, since a membership may hold any text.
-     * Empty if no URL is left.
-     */
-    static Optional<PeerUrl> canonical(Collection<String> advertised) {
-        return advertised.stream().sorted().flatMap(PeerUrl::parsed).findFirst();
-    }
-
-    private static Stream<PeerUrl> parsed(String text) {
-        try {
-            return Stream.of(parse(text));
-        } catch (IllegalArgumentException e) {
-            return Stream.empty();
+            return false;
         }
     }
 
-    String authority() {
-        return host + ":" + port;
+    boolean unix() {
+        return port < 0;
+    }
+
+    /** The name that the server's certificate must have. */
+    String serverName() {
+        var name = unix() ? host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "") : host;
+        return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+    }
+
+    /** An IPv6 address in brackets. */
+    String uriHost() {
+        return host.contains(":") ? "[" + host + "]" : host;
     }
 
     Address address(String system) {
-        return new Address("pekko", system, host, port);
+        return new Address("pekko", system, uriHost(), port);
+    }
+
+    @Override
+    public String toString() {
+        var suffix = tls ? "s://" : "://";
+        return unix() ? "unix" + suffix + host : "http" + suffix + uriHost() + ":" + port;
     }
 }

@@ -1,163 +1,168 @@
 package io.actd.peer;
 
-import io.actd.environment.Memory;
+import io.actd.protocol.peer.PeerProto.ChannelType;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
+import io.actd.protocol.peer.PeerProto.HandshakeResponse;
+import io.actd.protocol.peer.PeerProto.Hello;
+import io.actd.supervision.Supervised;
+import io.netty.channel.Channel;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.actor.Address;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
 /**
- * Sends messages to the {@link PeerInbox}es of other members, by {@link Link}s and by Artery. It takes their addresses from the applied
- * membership, and from members that joined later and introduce themselves. So it works whether or not Pekko's cluster
- * has formed.
+ * Keeps a {@link Peer} actor for each other member, by member ID, and gives it messages and accepted connections. Thread-safe.
  *
- * <p>Messages that wait for a peer are bounded in bytes by its {@link Outbox}, and in number by the link's queue or Artery's. A
- * message beyond these bounds is dropped, and {@link LossWatch} notices that.
+ * <p>A connection from an unknown member ID is read, because that member may have joined while this one was away. Nothing is sent to it
+ * until it is {@linkplain #introduce introduced}.
  */
-final class TcpTransport implements PeerTransport {
+final class TcpTransport implements PeerTransport, Peer.Connector {
     /** Once so many peers are known, members that introduce themselves are ignored. */
-    private static final int MOST_PEERS = 64;
+    private static final int MAX_PEERS = 64;
 
-    private static final AtomicLong LINKS = new AtomicLong();
+    /** Connections from unknown member IDs; a further one closes the oldest. */
+    static final int MAX_UNKNOWN = 32;
 
-    private record Doors(ActorRef<Link.Command> link, Outbox peers, Outbox snapshots) {
-        void close() {
-            link.tell(Link.Order.CLOSE);
-            peers.close();
-            snapshots.close();
-        }
-    }
-
-    private final PeerIdentity self;
+    private final PeerContext context;
     private final ActorSystem<?> system;
-    private final PeerListener listener;
-    private final Address ownAddress;
-    private final ActorRefResolver resolver;
+    private final Dialer dialer;
     private final ActorRef<ClusterView.Command> clusterView;
-    private final Memory.Share memory;
-    private final PeerMetrics metrics;
-    private final Complaints complaints;
-    private final Envelopes envelopes;
-    /** Outboxes of all known peers. Guarded by the lock on {@code this}. */
-    private final Map<Address, Doors> byAddress = new HashMap<>();
-    /** Outboxes by member id. Replaced as a whole, with the lock on {@code this} held. */
-    private volatile Map<Long, Doors> doors = Map.of();
+    /** Changed with the lock on {@code this} held, like all that follows. */
+    private final Map<Long, ActorRef<Peer.Command>> peers = new ConcurrentHashMap<>();
+
+    private final Set<Connection> accepted = new LinkedHashSet<>();
+    private volatile Hello hello;
+    private long spawned;
+    private boolean stopped;
 
     TcpTransport(
-            PeerIdentity self,
+            Hello hello,
+            PeerContext context,
             ActorSystem<?> system,
-            PeerListener listener,
-            ActorRef<ClusterView.Command> clusterView,
-            Memory.Share memory,
-            PeerMetrics metrics,
-            Complaints complaints) {
-        this.self = self;
+            Dialer dialer,
+            ActorRef<ClusterView.Command> clusterView) {
+        this.hello = hello;
+        this.context = context;
         this.system = system;
-        this.listener = listener;
-        this.ownAddress = system.address();
-        this.resolver = ActorRefResolver.get(system);
+        this.dialer = dialer;
         this.clusterView = clusterView;
-        this.memory = memory;
-        this.metrics = metrics;
-        this.complaints = complaints;
-        this.envelopes = new Envelopes(self.clusterId());
+    }
+
+    Hello hello() {
+        return hello;
+    }
+
+    boolean isPeer(long memberId) {
+        return peers.containsKey(memberId);
+    }
+
+    @Override
+    public void send(PeerMessage message) {
+        var peer = peers.get(message.to());
+        if (peer == null) context.metrics().sendFailed(message.to());
+        else peer.tell(new Peer.Send(message));
     }
 
     @Override
     public synchronized void members(Collection<PeerAddress> members) {
-        var known = new HashMap<Long, Doors>();
+        var removed = new HashSet<>(peers.keySet());
         for (var member : members) {
-            var url = PeerUrl.canonical(member.peerUrls());
-            if (url.isEmpty()) {
-                complain(member, "have no address among them that can be used");
-                continue;
-            }
-            var address = url.get().address(system.name());
-            if (member.memberId() != self.memberId()) {
-                if (!isFormerSelf(address)) known.put(member.memberId(), doors(url.get()));
-            } else if (!address.equals(ownAddress)) {
-                complain(member, "do not lead to this process, whose address is " + ownAddress);
-            }
+            if (member.memberId() != hello.getMemberId()) continue;
+            hello = hello.toBuilder()
+                    .clearPeerUrls()
+                    .addAllPeerUrls(member.peerUrls())
+                    .build();
         }
-        doors = known;
-        byAddress.values().removeIf(old -> {
-            boolean gone = !known.containsValue(old);
-            if (gone) old.close();
-            return gone;
-        });
+        for (var member : members) {
+            removed.remove(member.memberId());
+            var peer = peers.get(member.memberId());
+            if (peer == null) spawn(member);
+            else peer.tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
+        }
+        removed.forEach(this::stop);
         clusterView.tell(new ClusterView.Members(members));
     }
 
     @Override
     public synchronized void introduce(PeerAddress stranger) {
-        var url = PeerUrl.canonical(stranger.peerUrls());
-        if (url.isEmpty() || doors.containsKey(stranger.memberId()) || doors.size() >= MOST_PEERS) return;
-        var address = url.get().address(system.name());
-        if (isFormerSelf(address)) return;
-        var known = new HashMap<>(doors);
-        known.put(stranger.memberId(), doors(url.get()));
-        doors = known;
+        if (!peers.containsKey(stranger.memberId()) && peers.size() < MAX_PEERS) spawn(stranger);
     }
 
-    /**
-     * True if the address is that of this process. After a lost disk a new member may start at the old address; it then
-     * finds both members in the log.
-     */
-    private boolean isFormerSelf(Address address) {
-        return address.equals(ownAddress);
+    /** A system actor, so that it outlives the member's actors and sends their last messages. */
+    private void spawn(PeerAddress member) {
+        long id = member.memberId();
+        if (stopped || id == hello.getMemberId()) return;
+        var behavior = Peer.create(id, PeerUrl.parseAll(member.peerUrls()), context, this);
+        var peer = system.systemActorOf(
+                Supervised.resumed(behavior, context.environment().failpoints()), "peer-" + ++spawned, Props.empty());
+        peers.put(id, peer);
+        for (var connection : accepted)
+            if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
     }
 
-    private void complain(PeerAddress member, String text) {
-        complaints.about(
-                "URLs " + member.memberId(),
-                "peer URLs " + member.peerUrls() + " of member " + Long.toHexString(member.memberId()) + " " + text);
+    private CompletableFuture<Void> stop(long id) {
+        var done = new CompletableFuture<Void>();
+        peers.remove(id).tell(new Peer.Stop(done));
+        return done;
     }
 
-    /** A link is a system actor, so that it outlives the member's actors and sends their last words. */
-    private Doors doors(PeerUrl url) {
-        return byAddress.computeIfAbsent(url.address(system.name()), to -> {
-            var behavior = Link.create(url, inbox(to, TcpNetwork.PEERS), listener);
-            var link = system.systemActorOf(behavior, "link-" + LINKS.incrementAndGet(), Props.empty());
-            return new Doors(
-                    link, new Outbox(link.narrow(), memory), new Outbox(inbox(to, TcpNetwork.SNAPSHOTS), memory));
-        });
+    /** Completes when the messages sent so far have been handed to the event loop. Later ones are dropped. */
+    synchronized CompletableFuture<Void> stop() {
+        stopped = true;
+        return CompletableFuture.allOf(
+                List.copyOf(peers.keySet()).stream().map(this::stop).toArray(CompletableFuture<?>[]::new));
     }
 
-    private ActorRef<Outbox.Posted> inbox(Address address, String name) {
-        return resolver.resolveActorRef(address + "/user/" + name);
+    /** Takes over a connection whose request has the right history and receiver. Event loop only. */
+    synchronized void accept(Channel channel, OpenChannel request) {
+        var response = HandshakeResponse.newBuilder().setResponder(hello).build();
+        var connection = Connection.of(channel, request.getSender(), request.getType(), response, context);
+        accepted.add(connection);
+        connection.onClosed(() -> forget(connection));
+        var peer = peers.get(request.getSender().getMemberId());
+        if (peer != null) {
+            peer.tell(new Peer.Accepted(connection));
+            return;
+        }
+        connection.accept();
+        var unknown = accepted.stream()
+                .filter(other -> !peers.containsKey(other.remote.getMemberId()))
+                .toList();
+        if (unknown.size() > MAX_UNKNOWN) unknown.getFirst().close("too many unknown members");
+    }
+
+    private synchronized void forget(Connection connection) {
+        accepted.remove(connection);
     }
 
     @Override
-    public void send(PeerMessage message) {
-        long to = message.to();
-        var peer = doors.get(to);
-        if (peer == null) {
-            metrics.sendFailed(to);
-            return;
-        }
-        var packets = envelopes.packets(message);
-        if (packets.isEmpty()) tooLong(to);
-        var outbox = message instanceof PeerMessage.SnapshotChunk ? peer.snapshots() : peer.peers();
-        if (!outbox.hasRoom(packets.stream().mapToLong(Packet::bytes).sum())) {
-            system.deadLetters().tell(new Outbox.Posted(envelopes.uncut(message), outbox, 0));
-            return;
-        }
-        for (var packet : packets) {
-            outbox.post(packet);
-            metrics.sent(to, packet.bytes());
-        }
+    public CompletableFuture<Connection> dial(long memberId, PeerUrl url, ChannelType type) {
+        var request = HandshakeRequest.newBuilder()
+                .setOpenChannel(OpenChannel.newBuilder()
+                        .setSender(hello)
+                        .setTo(memberId)
+                        .setType(type))
+                .build();
+        return dialer.dial(url, request, PeerIo.HANDSHAKE_TIMEOUT, () -> {}, (channel, response) -> {
+            var responder = response.getResponder();
+            if (responder.getMemberId() != memberId || responder.getHistoryId() != hello.getHistoryId()) {
+                throw new IllegalArgumentException("another member has responded");
+            }
+            return Connection.of(channel, responder, type, null, context);
+        });
     }
 
-    private void tooLong(long to) {
-        metrics.sendFailed(to);
-        complaints.about(
-                "long " + to,
-                "a message to member " + Long.toHexString(to) + " was not sent: longer than "
-                        + Envelopes.MAX_LETTER_BYTES + " bytes");
+    @Override
+    public void connected(Hello process) {
+        clusterView.tell(new ClusterView.Announced(process.getMemberId(), process.getArteryUrl()));
     }
 }

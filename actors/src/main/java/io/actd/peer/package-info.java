@@ -1,25 +1,21 @@
 /**
  * The network between members. {@link io.actd.peer.PeerTransport} sends a {@link io.actd.peer.PeerMessage}, and
  * {@link io.actd.peer.PeerListener} receives it. {@link io.actd.peer.PeerNetwork} connects the two; real processes use
- * TCP.
+ * {@link io.actd.peer.TcpNetwork}.
  *
  * <pre>
- *   RaftNode, SnapshotSender, …                                        RaftNode, SnapshotReceiver, …
- *        │ PeerMessage                                                        ▲ PeerMessage
- *   TcpTransport ── Envelopes: cut long messages                         PeerListener
- *        │ Packet                                                             │
- *        │                          plain connection                          │
- *        ├── Link ── Layout ────────────────── PeerPort ─── Reading ──▶ /user/peers      PeerInbox
- *        └── Layout ────────────────────────── PeerPort ─── Reading ──▶ /user/snapshots  PeerInbox
- *                        Artery's large-message connection                    refuses foreign and damaged packets,
- *                                                                             joins pieces
- *   LossWatch ◀── dead letters: counted, and reported as lost
- *   ClusterView ◀── Pekko Cluster: which members are reachable, a hint
- *   QuarantineWatch ◀── another actor system refuses this one until this process restarts
+ *   RaftNode, SnapshotSender, …                               mailboxes of RaftNode, SnapshotReceiver, …
+ *        │ PeerMessage                                                   ▲ PeerMessage
+ *   TcpTransport                                                    PeerListener
+ *        │                                                               │
+ *   Peer (an actor) ─┬─ StreamChannel ─── Connection ══ Netty ══ Connection
+ *                    └─ PipelineChannel ─ Connection ══ Netty ══ Connection
+ *
+ *   ClusterView ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
  * </pre>
  *
- * <p>Messages arrive at most once, and in order per peer and connection. Nothing here decides about quorums. Addresses of
- * peers come from the applied membership or from the peers themselves, never from Pekko Cluster.
+ * <p>Messages arrive at most once, and in order per connection. A peer is identified by its member ID. Its URLs come from the applied
+ * membership or from the peer itself, never from Pekko Cluster.
  */
 @NullMarked
 package io.actd.peer;

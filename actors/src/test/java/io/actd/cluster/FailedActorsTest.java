@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,7 @@ class FailedActorsTest {
 
     /** An actor of the network loses the message at hand, and the rules send it again. */
     @ParameterizedTest
-    @ValueSource(strings = {"peers", "cluster-view"})
+    @ValueSource(strings = {"peer", "cluster-view"})
     void exceptions_areSurvivedByThoseWhoSpeakToPeers(String actor) {
         try (var cluster = TestCluster.overSockets(dir, 1024)) {
             var member = cluster.member(1);
@@ -64,23 +63,6 @@ class FailedActorsTest {
             cluster.all().forEach(TestMember::start);
             cluster.all().forEach(each -> ok(each.put("k", "by " + each)));
             assertTrue(failures.get() > 0);
-            assertTrue(member.isUp());
-        }
-    }
-
-    /** The queue to a peer has room for four messages only, so that the actor hears of lost ones. */
-    @Test
-    void exceptions_areSurvivedByWhoWatchesForLosses() {
-        try (var cluster = TestCluster.overSockets(dir, 4)) {
-            var member = cluster.member(1);
-            var failures = new AtomicInteger();
-            member.failpoints.arm("actor-loss-watch", name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
-            });
-            member.start();
-            cluster.member(2).start(); // the third member is away
-            TestCluster.await("failures", () -> failures.get() > FAILURES);
-            ok(member.put("k", "v"));
             assertTrue(member.isUp());
         }
     }

@@ -12,6 +12,7 @@ import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
 import io.actd.testkit.Ports;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class TestCluster implements AutoCloseable {
         return started(cluster);
     }
 
-    /** Three members that use Artery, with room for so many messages in the queue to each peer. */
+    /** Three members that use sockets, with room for so many messages in the queue to each peer. */
     static TestCluster ofThreeOverSockets(Path dir, int queueMessages) {
         return started(overSockets(dir, queueMessages));
     }
@@ -90,11 +91,11 @@ final class TestCluster implements AutoCloseable {
         var founders = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> founder(id, "http://127.0.0.1:" + Ports.free()))
                 .toList();
-        var queues = "pekko.remote.artery.advanced.outbound-message-queue-size = " + queueMessages;
+        var queues = "actd.peer.stream-queue-size = " + queueMessages;
         for (var self : founders) {
             var url = self.getPeerURLs(0);
             var system = ConfigFactory.parseString(queues)
-                    .withFallback(PeerConfig.of(url, List.of(url)))
+                    .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url)))
                     .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.FOUND, founders, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system));

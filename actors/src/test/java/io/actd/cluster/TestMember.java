@@ -28,6 +28,7 @@ import io.actd.member.MemberApi;
 import io.actd.member.MemberConfig;
 import io.actd.member.MemberParts;
 import io.actd.member.Storage;
+import io.actd.peer.NoTls;
 import io.actd.peer.PeerNetwork;
 import io.actd.peer.TcpNetwork;
 import io.actd.protocol.Outcome;
@@ -85,7 +86,10 @@ final class TestMember {
     final ReportedWork work = new ReportedWork();
 
     private final MemberConfig config;
-    private final PeerNetwork network;
+    /** Null if it uses sockets. */
+    private final @Nullable PeerNetwork network;
+
+    private @Nullable TcpNetwork sockets;
     private final Config systemConfig;
     private CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private CompletableFuture<MemberApi> ready = new CompletableFuture<>();
@@ -102,7 +106,7 @@ final class TestMember {
     TestMember(MemberConfig config, Config systemConfig) {
         this.id = config.self().getID();
         this.config = config;
-        this.network = new TcpNetwork(work, environment(), urls -> {});
+        this.network = null;
         this.systemConfig = systemConfig;
     }
 
@@ -111,9 +115,17 @@ final class TestMember {
     void start() {
         opened = new CompletableFuture<>();
         ready = new CompletableFuture<>();
-        var parts = new MemberParts(environment(), new Storage(Engine.NATIVE, WAL_SEGMENT_BYTES), network, work);
+        if (network == null) sockets = new TcpNetwork(work, environment(), new NoTls(), urls -> {});
+        var peers = Objects.requireNonNullElse(network, sockets);
+        var parts = new MemberParts(environment(), new Storage(Engine.NATIVE, WAL_SEGMENT_BYTES), peers, work);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
+        try {
+            if (sockets != null)
+                sockets.listen(config.self().getPeerURLsList(), system, question -> new CompletableFuture<>());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The identity of its disk; made now if it has none. */
@@ -174,6 +186,7 @@ final class TestMember {
 
     void awaitEnd() {
         answered(system().getWhenTerminated().toCompletableFuture());
+        if (sockets != null) sockets.close();
     }
 
     /** Ends everything that still runs, in no order. */

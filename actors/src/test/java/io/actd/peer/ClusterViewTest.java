@@ -1,10 +1,8 @@
 package io.actd.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.junit.jupiter.api.AfterEach;
@@ -13,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** The view of three members in Pekko's cluster, and the things that this cluster must never do. */
 class ClusterViewTest {
-    private ArteryMember one = ArteryMember.start(1);
-    private ArteryMember two = ArteryMember.start(2);
-    private ArteryMember three = ArteryMember.start(3);
+    private TcpMember one = TcpMember.startWithCluster(1);
+    private TcpMember two = TcpMember.startWithCluster(2);
+    private TcpMember three = TcpMember.startWithCluster(3);
 
     @AfterEach
     void close() {
@@ -24,7 +22,7 @@ class ClusterViewTest {
 
     @Test
     void memberThatEnds_isUnreachableUntilItsNextLifeHasJoined() {
-        ArteryMember.meet(one, two, three);
+        TcpMember.meet(one, two, three);
         for (var member : List.of(one, two, three)) awaitAllReachable(member);
 
         three.close();
@@ -33,44 +31,55 @@ class ClusterViewTest {
         two.await(() -> !two.sight().reaches(3));
 
         three = three.restart();
-        ArteryMember.meet(one, two, three);
+        TcpMember.meet(one, two, three);
         for (var member : List.of(one, two, three)) awaitAllReachable(member);
     }
 
     @Test
     @Tag("soak")
     void memberRemovedAndGone_doesNotKeepOthersFromComingBack() {
-        ArteryMember.meet(one, two, three);
+        TcpMember.meet(one, two, three);
         awaitAllReachable(one);
         three.close();
         one.await(() -> !one.sight().reaches(3));
-        ArteryMember.meet(one, two);
+        TcpMember.meet(one, two);
 
         two = two.restart();
-        ArteryMember.meet(one, two);
+        TcpMember.meet(one, two);
         one.await(() -> one.sight().reaches(2));
         two.await(() -> two.sight().reaches(1));
         assertEquals(1, one.sight().peers().size());
     }
 
     @Test
-    @Tag("soak")
-    void quarantinedMember_isToldToEnd() throws Exception {
-        ArteryMember.meet(one, two);
-        one.await(() -> one.sight().reaches(2) && two.sight().reaches(1));
-        assertFalse(two.quarantined.isDone());
-        var address = PeerUrl.parse(two.address().peerUrls().get(0)).address("actd");
-        Cluster.get(one.system).manager().tell(new Down(address));
-        two.quarantined.get(10, TimeUnit.SECONDS);
+    void membershipSpellsTheAddressesDifferently_theAnnouncedOnesAreUsed() {
+        var members = List.of(one, two, three);
+        var spelled = members.stream()
+                .map(member -> new PeerAddress(
+                        member.address().memberId(), List.of(member.url.replace("127.0.0.1", "localhost"))))
+                .toList();
+        members.forEach(member -> member.transport.members(spelled));
+        members.forEach(ClusterViewTest::awaitAllReachable);
     }
 
-    private static void awaitAllReachable(ArteryMember member) {
+    @Test
+    @Tag("soak")
+    void memberDownedInPekkoCluster_stillGetsMessages() throws Exception {
+        TcpMember.meet(one, two);
+        one.await(() -> one.sight().reaches(2) && two.sight().reaches(1));
+        Cluster.get(one.system).manager().tell(new Down(two.system.address()));
+        one.await(() -> state(one, 2).equals("Absent"));
+        one.awaitChannelsTo(two);
+        two.awaitChannelsTo(one);
+    }
+
+    private static void awaitAllReachable(TcpMember member) {
         member.await(() -> member.sight().joined()
                 && member.sight().peers().size() == 2
                 && member.sight().peers().stream().allMatch(ClusterSight.Peer::reachable));
     }
 
-    private static String state(ArteryMember member, long peer) {
+    private static String state(TcpMember member, long peer) {
         return member.sight().peers().stream()
                 .filter(seen -> seen.memberId() == peer)
                 .findFirst()

@@ -1,6 +1,5 @@
 package io.actd.peer;
 
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -112,9 +111,6 @@ public final class Network implements PeerNetwork {
 
     /** The message as its receiver gets it: of a command only the bytes are left. */
     private static PeerMessage arriving(PeerMessage message) {
-        var letter = Packet.Letter.of(0, message);
-        var wire = ByteBuffer.allocate(letter.bytes());
-        Layout.write(letter, wire);
-        return ((Packet.Letter) Reading.read(wire.flip())).message();
+        return MessageCodec.decode(MessageCodec.encode(message), message.from(), message.to());
     }
 }

@@ -1,50 +1,39 @@
 package io.actd.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetSocketAddress;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PeerConfigTest {
-    @Test
-    void urls_becomeBindAndCanonicalAddress() {
-        var config = PeerConfig.of("http://0.0.0.0:2380", List.of("http://n1.example:12380"))
-                .getConfig("pekko.remote.artery");
-        assertEquals("0.0.0.0", config.getString("bind.hostname"));
-        assertEquals(2380, config.getInt("bind.port"));
-        assertEquals("n1.example", config.getString("canonical.hostname"));
-        assertEquals(12380, config.getInt("canonical.port"));
-        assertEquals("tcp", config.getString("transport"));
-    }
-
-    /** A member that knows the URLs in another order must find the same address. */
-    @Test
-    void severalAdvertisedUrls_meanOneAddress() {
-        var one = PeerUrl.canonical(List.of("http://b:2380", "a:1", "http://a:2380"));
-        assertEquals(one, PeerUrl.canonical(List.of("http://a:2380", "a:1", "http://b:2380")));
-        assertEquals("pekko://actd@a:2380", one.orElseThrow().address("actd").toString());
-        assertEquals(
-                "pekko://actd@[::1]:2380",
-                PeerUrl.parse("http://[::1]:2380").address("actd").toString());
+    @ParameterizedTest
+    @CsvSource({
+        "http://a:1 https://b:2,        http://a:1,      tcp,     a,         1",
+        "http://etcd_1:1 https://b:2,   https://b:2,     tls-tcp, b,         2",
+        "unix://a:1 :: http://[::1]:3,  http://[::1]:3,  tcp,     [::1],     3",
+        "http://m1.etcd.2024:1,         '',              tcp,     127.0.0.1, 9"
+    })
+    void actorSystem_getsTheFirstAddressThatPekkoAccepts(
+            String urls, String announced, String transport, String host, int port) {
+        var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")));
+        assertEquals(announced, PeerConfig.arteryUrl(config));
+        assertEquals(transport, config.getString("pekko.remote.artery.transport"));
+        assertEquals(host, config.getString("pekko.remote.artery.canonical.hostname"));
+        assertEquals(port, config.getInt("pekko.remote.artery.canonical.port"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "localhost:2380", "http://localhost", "unix://a:1", "http://a b:1", "https://a:1"})
-    void otherUrls_areRefused(String url) {
-        assertThrows(IllegalArgumentException.class, () -> PeerConfig.of(url, List.of("http://a:2380")));
-    }
-
-    @Test
-    void frames_haveRoomForPackets() {
-        var advanced = PeerConfig.of("http://a:1", List.of("http://a:1")).getConfig("pekko.remote.artery.advanced");
-        for (var frame : List.of("maximum-frame-size", "maximum-large-frame-size")) {
-            assertTrue(advanced.getBytes(frame) >= Packet.MAX_BYTES + (64 << 10), frame);
-        }
-        assertTrue(Envelopes.PIECE_BYTES + 1024 < Packet.MAX_BYTES);
-        assertTrue(PeerMessage.MAX_CHUNK_BYTES + (64 << 10) < Packet.MAX_BYTES);
+    @CsvSource({
+        "https://etcd_1:2380, etcd_1, etcd_1",
+        "https://m1.etcd.test.:2380, m1.etcd.test., m1.etcd.test",
+        "http://[fe80::1%25eth0]:2380, fe80::1%eth0, fe80::1%eth0",
+        "unixs:///run/localhost:2380, /run/localhost:2380, localhost"
+    })
+    void peerUrl_isParsedAsEtcdDoes(String text, String host, String serverName) {
+        var url = PeerUrl.parse(text).orElseThrow();
+        assertEquals(host, url.host());
+        assertEquals(serverName, url.serverName());
     }
 }

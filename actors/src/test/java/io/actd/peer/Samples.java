@@ -93,6 +93,11 @@ final class Samples {
         return new PeerMessage.Raft(new Message.Heartbeat(from, to, 7, commitIndex, 0));
     }
 
+    static PeerMessage chunk(long from, long to, long seq, int bytes) {
+        return new PeerMessage.SnapshotChunk(
+                from, to, 5, SnapshotMark.NONE, seq, false, ByteString.copyFrom(new byte[bytes]));
+    }
+
     /** An append from 1 to 2 of one entry of that size. */
     static PeerMessage hugeAppend(int bytes) {
         return hugeAppend(2, bytes);

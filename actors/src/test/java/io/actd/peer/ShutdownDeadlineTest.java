@@ -1,7 +1,9 @@
 package io.actd.peer;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.testkit.Ports;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +23,8 @@ class ShutdownDeadlineTest {
     @Test
     void terminationWaitsForASilentPeer_theConnectionIsClosed() throws Exception {
         try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var url = "http://127.0.0.1:0";
-            var config = PeerConfig.of(url, List.of(url)).withFallback(ConfigFactory.load());
+            var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of())
+                    .withFallback(ConfigFactory.load());
             var system =
                     ActorSystem.create(waitingFor(peer.getLocalPort()), "actd", config, DispatcherSelector.blocking());
             try (var neverClosedByThePeer = peer.accept()) {

@@ -134,10 +134,10 @@ class LostDiskIT {
         put(m1, 10);
         m3.kill9();
         Path copied = copyOfDisk(m3);
-        int[] ports = Ports.free(2);
-        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
         m3.relaunch();
         hasAll(m3, 10);
+        int[] ports = Ports.free(2);
+        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
         assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
         copy.log().await("is a copy of its data", TIMEOUT);
         put(m1, 20);

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLConnection;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -44,6 +45,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        // A peer may return under its name with a new address. By default the JVM caches an address for 30 s, and a
+        // failure for 10 s.
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // Pekko reads the manifests of all jars at its start. They would stay in memory, 10 MB of them.
         URLConnection.setDefaultUseCaches("jar", false);
         // Netty samples buffers for leaks by default, which slows every write to a socket. Its setter would log before

@@ -10,7 +10,6 @@ import io.actd.state.MemberIds;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -103,12 +102,13 @@ public final class InitialCluster {
                 + " --initial-cluster-token=" + config.founding().token());
     }
 
-    /** One peer URL of every other member, sorted: the addresses to ask about the cluster. */
-    public List<Url> others() {
+    /** The peer URLs of each other member, sorted: the addresses to ask about the cluster. */
+    public List<List<String>> others() {
         return urlsByName.entrySet().stream()
                 .filter(member -> !member.getKey().equals(config.name()))
-                .map(member -> Collections.min(member.getValue(), Comparator.comparing(Url::text)))
-                .sorted(Comparator.comparing(Url::text))
+                .map(member ->
+                        member.getValue().stream().map(Url::text).sorted().toList())
+                .sorted(Comparator.comparing(List::getFirst))
                 .toList();
     }
 

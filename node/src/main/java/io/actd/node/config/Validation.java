@@ -168,7 +168,7 @@ public final class Validation {
         }
     }
 
-    /** Files that go together, and peers with and without TLS, which do not (spec OP-114). */
+    /** Files that go together (spec OP-114). */
     private void tlsFiles() throws ConfigException {
         for (var side : List.of("", "client-", "peer-", "peer-client-")) {
             var key = settings.text(side + "key-file");
@@ -182,19 +182,12 @@ public final class Validation {
                 && !settings.list("peer-cert-allowed-hostname").isEmpty()) {
             throw new ConfigException("--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
         }
-        var peers = Stream.of("listen-peer-urls", "initial-advertise-peer-urls")
-                .flatMap(flag -> settings.urls(flag).stream())
-                .toList();
-        var secure = peers.stream().filter(Url::secure).findFirst();
+        var secure =
+                settings.urls("listen-peer-urls").stream().filter(Url::secure).findFirst();
         if (secure.isEmpty()) return;
         if (settings.text("peer-cert-file").isEmpty() && !settings.bool("peer-auto-tls")) {
             throw new ConfigException("cannot listen on TLS for " + secure.get().host() + ":"
                     + secure.get().port() + ": KeyFile and CertFile are not presented");
-        }
-        for (var url : peers) {
-            if (!url.secure()) {
-                throw new ConfigException("peer URLs are all http or all https: " + url + " beside " + secure.get());
-            }
         }
     }
 
@@ -260,19 +253,11 @@ public final class Validation {
                 throw new ConfigException("--" + flag.name() + " is not supported yet");
             }
         }
-        for (var flag : List.of(
-                "listen-peer-urls",
-                "listen-client-urls",
-                "listen-client-http-urls",
-                "listen-metrics-urls",
-                "listen-management-urls")) {
-            for (var url : settings.urls(flag)) {
-                if (url.secure() && flag.equals("listen-management-urls")) {
-                    throw new ConfigException("--" + flag + " " + url + ": TLS is not supported yet");
-                }
-                if (url.unix() && !flag.startsWith("listen-client-") && !flag.equals("listen-metrics-urls"))
-                    throw new ConfigException("--" + flag + " " + url + ": unix sockets are not supported yet");
-            }
+        for (var url : settings.urls("listen-management-urls")) {
+            if (url.secure())
+                throw new ConfigException("--listen-management-urls " + url + ": TLS is not supported yet");
+            if (url.unix())
+                throw new ConfigException("--listen-management-urls " + url + ": unix sockets are not supported yet");
         }
     }
 

@@ -14,22 +14,24 @@ import io.actd.member.MemberRemovedException;
 import io.actd.node.config.Identity;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Url;
 import io.actd.protocol.Feature;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
 import io.actd.raft.MemoryLost;
 import io.actd.state.MemberIds;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,13 +46,12 @@ final class Arrival {
     /** The identity of this member, and the history that its log will belong to. */
     record Arrived(Identity identity, History history) {}
 
-    private record Heard(Url from, int round, ClusterAnswer answer) {}
+    private record Heard(String from, int round, ClusterAnswer answer) {}
 
     private record MemberOfHistory(long history, long memberId) {}
 
     private static final Logger log = LoggerFactory.getLogger(Arrival.class);
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration ASK_AGAIN = Duration.ofMillis(100);
@@ -69,8 +70,10 @@ final class Arrival {
     private final Identity founder;
     private final Founding founding;
     private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
-    /** The URLs to which a question is under way. */
-    private final Set<Url> asked = ConcurrentHashMap.newKeySet();
+    /** The members to which a question is under way. A member is named by its first URL. */
+    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    /** For each member that has responded to its last question, the URL at which it did. */
+    private final Map<String, String> respondedAt = new ConcurrentHashMap<>();
 
     private final PeerHistories peers;
     /** The members with this one's URLs of which some peer has said that they ran with another disk. */
@@ -91,7 +94,8 @@ final class Arrival {
         this.enquiry = enquiry;
         this.disk = disk;
         this.founder = cluster.founded();
-        this.peers = new PeerHistories(cluster.others().stream().map(Url::text).toList());
+        this.peers =
+                new PeerHistories(cluster.others().stream().map(List::getFirst).toList());
         var members = founder.all().stream().map(Member::getID).collect(Collectors.toSet());
         this.founding = new Founding(founder.clusterId(), self(), disk, members);
     }
@@ -104,7 +108,9 @@ final class Arrival {
     ClusterAnswer answer() {
         if (!mayFound) return NotReady.INSTANCE;
         // The member that asks is there now, so it is asked at once instead of at the next turn.
-        if (!founding.missing().isEmpty()) askAll();
+        cluster.others().stream()
+                .filter(urls -> !respondedAt.containsKey(urls.getFirst()))
+                .forEach(this::askLater);
         return founding.answer();
     }
 
@@ -137,12 +143,11 @@ final class Arrival {
     private @Nullable Arrived hear(Heard next) throws StartException {
         var from = next.from();
         switch (next.answer()) {
-            case NotReady notReady -> peers.responded(from.text(), 0);
+            case NotReady notReady -> peers.responded(from, 0);
             // Whether its cluster has this member's URLs is not known yet, so it counts whatever its cluster ID.
-            case Starting starting ->
-                peers.responded(from.text(), starting.history().id());
+            case Starting starting -> peers.responded(from, starting.history().id());
             case Founder other -> {
-                peers.responded(from.text(), 0);
+                peers.responded(from, 0);
                 if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
                 if (mayFound) founding.heard(next.round(), other);
                 if (next.round() != founding.round()) askAll();
@@ -158,7 +163,7 @@ final class Arrival {
     // ---- a cluster that is there
 
     /** Whether the flags can mean this cluster; logs it if not. */
-    private boolean isOwnCluster(Url from, long clusterId, History history) {
+    private boolean isOwnCluster(String from, long clusterId, History history) {
         boolean own = cluster.isToJoin()
                 || clusterId == founder.clusterId()
                 || history.founders().containsKey(self());
@@ -166,15 +171,15 @@ final class Arrival {
         return own;
     }
 
-    private @Nullable Arrived onDescribed(Url from, Described described) throws StartException {
+    private @Nullable Arrived onDescribed(String from, Described described) throws StartException {
         var running = described.cluster();
         if (!isOwnCluster(from, running.id(), running.history())) {
             // A restore with other flags changes the cluster ID. A cluster that has this member's URLs may hold the
             // real data.
-            peers.responded(from.text(), cluster.self(running) == null ? 0 : running.historyId());
+            peers.responded(from, cluster.self(running) == null ? 0 : running.historyId());
             return null;
         }
-        peers.responded(from.text(), running.historyId());
+        peers.responded(from, running.historyId());
         var own = cluster.self(running);
         if (own != null && running.standing(own, disk) == RunningCluster.Standing.ANOTHER) {
             ranBefore.add(new MemberOfHistory(running.historyId(), own.getID()));
@@ -192,7 +197,7 @@ final class Arrival {
     }
 
     /** @param own the member that has this one's peer URLs */
-    private @Nullable Arrived join(Url from, Described described, @Nullable Member own) throws StartException {
+    private @Nullable Arrived join(String from, Described described, @Nullable Member own) throws StartException {
         var running = described.cluster();
         if (own == null) {
             if (described.removed())
@@ -285,7 +290,7 @@ final class Arrival {
 
     // ---- waiting
 
-    private void otherCluster(Url from, long id) {
+    private void otherCluster(String from, long id) {
         obstructed("cluster ID mismatch: " + from + " is of " + MemberIds.hex(id) + ", this member of "
                 + MemberIds.hex(founder.clusterId()));
     }
@@ -335,45 +340,59 @@ final class Arrival {
     // ---- questions
 
     private void askAll() {
-        for (var url : cluster.others()) {
-            if (!asked.add(url)) continue;
-            int round = founding.round();
-            // Connecting blocks, so each request has a thread of its own, and a slow peer holds up no other.
-            Thread.startVirtualThread(() -> {
-                var answer = ask(url);
-                asked.remove(url);
-                if (answer != null) heard.add(new Heard(url, round, answer));
-            });
-        }
+        cluster.others().forEach(this::askLater);
     }
 
-    /** Null if the peer does not respond. */
-    private @Nullable ClusterAnswer ask(Url url) {
-        try {
-            Ports.probe(url, CONNECT_TIMEOUT);
-        } catch (IOException | IllegalArgumentException e) {
-            peers.unreachable(url.text(), e.toString());
-            return null;
+    /** Each member is asked on a thread of its own, so that a slow one holds up no other. */
+    private void askLater(List<String> urls) {
+        var peer = urls.getFirst();
+        if (!asked.add(peer)) return;
+        int round = founding.round();
+        Thread.startVirtualThread(() -> {
+            var answer = ask(peer, urls);
+            asked.remove(peer);
+            if (answer != null) heard.add(new Heard(peer, round, answer));
+        });
+    }
+
+    /** Tries the member's URLs in turn, beginning with the one that worked last. Null if it responds at none. */
+    private @Nullable ClusterAnswer ask(String peer, List<String> urls) {
+        var connected = new AtomicBoolean();
+        Runnable onConnected = () -> {
+            connected.set(true);
+            peers.connected(peer);
+        };
+        var errors = new ArrayList<String>();
+        int first = urls.indexOf(respondedAt.getOrDefault(peer, peer));
+        for (int i = 0; i < urls.size(); i++) {
+            var url = urls.get((first + i) % urls.size());
+            long wanted = seat;
+            try {
+                var answer = enquiry.ask(
+                                url,
+                                wanted == 0 ? self() : wanted,
+                                wanted == 0 ? 0 : disk,
+                                REQUEST_TIMEOUT,
+                                onConnected)
+                        .toCompletableFuture()
+                        .join();
+                respondedAt.put(peer, url);
+                return answer;
+            } catch (CompletionException e) {
+                errors.add(
+                        e.getCause() instanceof TimeoutException
+                                ? "no response within " + REQUEST_TIMEOUT.toSeconds() + " s"
+                                : String.valueOf(e.getCause()));
+            }
         }
-        peers.connected(url.text());
-        long wanted = seat;
-        try {
-            return enquiry.ask(
-                            url.host(),
-                            url.portNumber(),
-                            wanted == 0 ? self() : wanted,
-                            wanted == 0 ? 0 : disk,
-                            REQUEST_TIMEOUT)
-                    .toCompletableFuture()
-                    .join();
-        } catch (RuntimeException e) {
+        respondedAt.remove(peer);
+        var error = String.join("; ", errors);
+        if (connected.get())
             peers.timedOut(
-                    url.text(),
-                    e.getCause() instanceof TimeoutException
-                            ? "connected, but no response within " + REQUEST_TIMEOUT.toSeconds()
-                                    + " s; the peer is busy or paused, or does not accept this member's TLS settings"
-                            : e.toString());
-            return null;
-        }
+                    peer,
+                    "connected, but " + error
+                            + "; the peer is busy or paused, or does not accept this member's TLS settings");
+        else peers.unreachable(peer, error);
+        return null;
     }
 }

@@ -5,12 +5,7 @@ public enum Exit {
     /** The cluster removed this member: nothing to start again (spec OP-58). */
     REMOVED(0),
     /** A part that the member needs has failed: the supervisor of the process must start it again. */
-    FAILED(1),
-    /**
-     * Another member's actor system refuses this one until it is a new process, which the supervisor must start. BSD's name for
-     * the status is "temporary failure".
-     */
-    QUARANTINED(75);
+    FAILED(1);
 
     private final int status;
 

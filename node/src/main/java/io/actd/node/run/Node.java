@@ -1,5 +1,6 @@
 package io.actd.node.run;
 
+import com.typesafe.config.Config;
 import io.actd.api.ApiServer;
 import io.actd.backend.Engine;
 import io.actd.environment.Environment;
@@ -29,11 +30,10 @@ import io.actd.node.dispatch.ActorSystems;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
-import io.actd.peer.QuarantineWatch;
+import io.actd.peer.PeerConfig;
 import io.actd.peer.TcpNetwork;
 import io.actd.wal.WalMetadata;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +52,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.management.javadsl.ReadinessCheckSetup;
+import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,16 +97,19 @@ public final class Node {
         lifetime.onClose(Memory::leaveProcess);
         this.metrics = new NodeMetrics(config);
         lifetime.onClose(metrics::close);
-        this.network = new TcpNetwork(metrics.peers(), environment, this::onOtherHistory);
+        var tls = new PeerTls(
+                () -> security.peersOrOpen(config), () -> Security.memberHosts(config, opened.getNow(null)));
+        this.network = new TcpNetwork(metrics.peers(), environment, tls, this::onOtherHistory);
+        lifetime.onClose(network::close);
         security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
-        this.system = ActorSystems.create(Guardian.create(this::member), Parts.SYSTEM_NAME, setup(config, security));
+        this.system = createSystem(tls);
         this.listeners = new Listeners(system, config, metrics, security);
         this.secondBootstrap =
-                new SecondBootstrapWatch(new ClusterEnquiry(system), config, environment, () -> readyMember() != null);
+                new SecondBootstrapWatch(new ClusterEnquiry(network), config, environment, () -> readyMember() != null);
         this.restart = new Restart(program);
     }
 
-    private void startSystemActors() throws StartException {
+    private void watchSystem() throws StartException {
         lifetime.onClose(this::onTerminated);
         system.getWhenTerminated().thenRun(lifetime::close);
         // After a fatal error in one of Pekko's own actors the system may never terminate, but its shutdown times out.
@@ -115,24 +119,28 @@ public final class Node {
             return CompletableFuture.completedFuture(Done.getInstance());
         });
         if (shutdown.getShutdownReason().isPresent()) throw new StartException("the member stopped while starting");
-        var quarantined = "quarantined by another member: only a new process is listened to";
-        system.systemActorOf(
-                QuarantineWatch.create(() -> end(Exit.QUARANTINED, quarantined)), QuarantineWatch.NAME, Props.empty());
-        system.systemActorOf(
-                ClusterDirectory.create(this::beforeMember, () -> opened.getNow(null), this::readyMember),
-                ClusterDirectory.NAME,
-                Props.empty());
     }
 
-    private ActorSystemSetup setup(NodeConfig config, Security security) {
+    /** Raft does not need Artery, so the member also starts if Artery cannot. */
+    private ActorSystem<Object> createSystem(PeerTls tls) {
+        var guardian = Guardian.create(this::member);
+        try {
+            var peers = PeerConfig.of(Ports.freeOnLoopback(), Parts.arteryUrls(config));
+            return ActorSystems.create(guardian, Parts.SYSTEM_NAME, setup(peers, tls));
+        } catch (IOException | RemoteTransportException e) {
+            log.atWarn()
+                    .addKeyValue("error", e.getMessage())
+                    .log("failed to start Artery; running without Pekko Cluster");
+            return ActorSystems.create(guardian, Parts.SYSTEM_NAME, setup(PeerConfig.withoutCluster(), tls));
+        }
+    }
+
+    private ActorSystemSetup setup(Config peers, PeerTls tls) {
         var classes = program.classes().orElseGet(Node.class::getClassLoader);
-        var settings = Parts.system(config, program.overrides(), classes);
+        var settings = Parts.system(peers, program.overrides(), classes);
         var setup = ActorSystemSetup.create(
                 BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
-        if (security.peers().isPresent()) {
-            var tls = new PeerTls(security.peers().get(), () -> Security.memberHosts(config, opened.getNow(null)));
-            setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls));
-        }
+        setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
         return config.places().management().isEmpty()
                 ? setup
                 : setup.withSetup(ReadinessCheckSetup.create(system -> List.of(this::isReady)));
@@ -154,13 +162,15 @@ public final class Node {
     }
 
     private void openPeerPorts() throws StartException {
-        var port = network.port(system);
-        for (var url : config.places().peers()) {
-            try {
-                port.listen(new InetSocketAddress(url.host(), url.portNumber()));
-            } catch (IOException e) {
-                throw new StartException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
-            }
+        var directory = system.systemActorOf(
+                ClusterDirectory.create(this::beforeMember, () -> opened.getNow(null), this::readyMember),
+                ClusterDirectory.NAME,
+                Props.empty());
+        try {
+            network.listen(
+                    StartLog.texts(config.places().peers()), system, ClusterEnquiry.responder(directory, system));
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -257,7 +267,7 @@ public final class Node {
         var node = new Node(config, security, failpoints, program, lifetime);
         try {
             owner.ifPresent(node::tellHistory);
-            node.startSystemActors();
+            node.watchSystem();
             node.openPeerPorts();
             node.listeners.openMetrics(node::obstacle);
             var identity = cluster == null
@@ -311,7 +321,7 @@ public final class Node {
 
     private Identity arrive(InitialCluster cluster, boolean anew) throws StartException {
         var disk = anew ? DiskIdentity.unwritten(environment) : DiskIdentity.of(environment, config.walDir());
-        var arriving = new Arrival(cluster, new ClusterEnquiry(system), disk.disk(), !anew);
+        var arriving = new Arrival(cluster, new ClusterEnquiry(network), disk.disk(), !anew);
         arrival = arriving;
         var arrived = arriving.settle();
         if (anew) DataDir.setAside(config);
@@ -341,7 +351,7 @@ public final class Node {
         ready.thenAccept(member -> member.ended().thenAccept(end -> onEnded(end, member.failure())));
         system.tell(new Guardian.Begin(Parts.member(config, identity)));
         MajorityWatch.start(system, () -> opened.getNow(null));
-        PlaceWatch.start(system, config, identity, () -> opened.getNow(null), new PlaceWatch.Listener() {
+        PlaceWatch.start(system, network, config, identity, () -> opened.getNow(null), new PlaceWatch.Listener() {
             @Override
             public void onRemoved() {
                 end(Exit.REMOVED, REMOVED);
@@ -423,9 +433,10 @@ public final class Node {
                 .addKeyValue(
                         "advertise-client-urls", StartLog.texts(config.places().advertisedClients()))
                 .log("closing etcd server");
-        CoordinatedShutdown.get(system)
-                .runAll(CoordinatedShutdown.unknownReason())
-                .toCompletableFuture()
+        var phases = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
+        // The result of the last phase never completes if the dispatcher that would complete it has already stopped.
+        CompletableFuture.anyOf(
+                        phases.toCompletableFuture(), system.getWhenTerminated().toCompletableFuture())
                 .join();
         lifetime.close().join();
         log.atInfo()

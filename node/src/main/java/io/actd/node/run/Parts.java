@@ -8,9 +8,12 @@ import io.actd.member.MemberConfig;
 import io.actd.node.config.Identity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
+import io.actd.node.flag.Url;
 import io.actd.peer.PeerConfig;
-import io.actd.peer.PeerPort;
 import io.actd.protocol.ServerVersion;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the configuration of the process for its parts. */
@@ -18,23 +21,37 @@ final class Parts {
     /** The name of every member's actor system, which is part of its address. */
     static final String SYSTEM_NAME = "actd";
 
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+
     private Parts() {}
 
     /**
-     * Pekko's settings, with the peer URLs as addresses.
+     * Pekko's settings.
      *
+     * @param peers from {@link PeerConfig}
      * @param overrides of the program
      * @param classes where Pekko looks for classes, too: with another loader the library would parse the settings of all jars
      *     again
      */
-    static Config system(NodeConfig config, Config overrides, ClassLoader classes) {
-        var listen = PeerPort.arteryUrl(config.places().peers().getFirst().secure());
-        var advertised = StartLog.texts(config.places().advertisedPeers());
+    static Config system(Config peers, Config overrides, ClassLoader classes) {
         return overrides
-                .withFallback(PeerConfig.of(listen, advertised))
+                .withFallback(peers)
                 .withFallback(ConfigFactory.parseResources(Parts.class, "actd.conf"))
                 .withFallback(ConfigFactory.defaultReference(classes))
                 .resolve();
+    }
+
+    /**
+     * The URLs at which other members probably reach this process, the best first. The actor system needs an address before the
+     * membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
+     */
+    static List<String> arteryUrls(NodeConfig config) {
+        var advertised = config.places().advertisedPeers().stream()
+                .filter(url -> !url.text().equals(DEFAULT_PEER_URL));
+        var listened = config.places().peers().stream()
+                .filter(url -> !url.host().matches("[0.:]*"))
+                .sorted(Comparator.comparing(url -> url.host().matches("localhost|127\\..*|::1")));
+        return Stream.concat(advertised, listened).map(Url::text).toList();
     }
 
     static MemberConfig member(NodeConfig config, Identity identity) {

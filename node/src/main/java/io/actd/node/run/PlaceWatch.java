@@ -8,12 +8,11 @@ import io.actd.member.MemberRemovedException;
 import io.actd.member.MemberReplacedException;
 import io.actd.node.config.Identity;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
+import io.actd.peer.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,9 +36,9 @@ final class PlaceWatch {
 
     private static final Logger log = LoggerFactory.getLogger(PlaceWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(3);
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = PERIOD;
 
-    private final ClusterEnquiry enquiry;
+    private final TcpNetwork network;
     private final NodeConfig config;
     private final Identity identity;
     private final Supplier<@Nullable MemberApi> member;
@@ -47,12 +46,12 @@ final class PlaceWatch {
     private final AtomicBoolean told = new AtomicBoolean();
 
     private PlaceWatch(
-            ClusterEnquiry enquiry,
+            TcpNetwork network,
             NodeConfig config,
             Identity identity,
             Supplier<@Nullable MemberApi> member,
             Listener listener) {
-        this.enquiry = enquiry;
+        this.network = network;
         this.config = config;
         this.identity = identity;
         this.member = member;
@@ -66,28 +65,32 @@ final class PlaceWatch {
      */
     static void start(
             ActorSystem<?> system,
+            TcpNetwork network,
             NodeConfig config,
             Identity identity,
             Supplier<@Nullable MemberApi> member,
             Listener listener) {
-        var watch = new PlaceWatch(new ClusterEnquiry(system), config, identity, member, listener);
+        var watch = new PlaceWatch(network, config, identity, member, listener);
         Watches.every(system, PERIOD, watch::look);
     }
 
     private void look() {
         var running = member.get();
         if (running != null && running.status().hasLeader()) return;
-        others(running).forEach(url -> ask(url, this::heard));
-        elsewhere(running).forEach(url -> ask(url, described -> copied(url)));
+        others(running).forEach(this::ask);
+        for (var url : ownUrls(running)) {
+            if (identity.self().getPeerURLsList().contains(url)) continue;
+            network.hasDuplicateAt(url, TIMEOUT).thenAccept(duplicate -> {
+                if (duplicate) copied(url);
+            });
+        }
     }
 
     /** Asks one member. An answer about another cluster, or from a member without a cluster, is ignored. */
-    private void ask(Url url, Consumer<Described> heard) {
-        if (url.unix()) return;
-        enquiry.ask(url.host(), url.portNumber(), identity.self().getID(), TIMEOUT)
-                .thenAccept(answer -> {
-                    if (isOfThisCluster(answer)) heard.accept((Described) answer);
-                });
+    private void ask(String url) {
+        new ClusterEnquiry(network).ask(url, identity.self().getID(), TIMEOUT).thenAccept(answer -> {
+            if (isOfThisCluster(answer)) heard((Described) answer);
+        });
     }
 
     private boolean isOfThisCluster(ClusterAnswer answer) {
@@ -96,8 +99,7 @@ final class PlaceWatch {
 
     private void heard(Described described) {
         if (!described.removed() || !told.compareAndSet(false, true)) return;
-        if (described.isReplaced(identity.self().getPeerURLsList())
-                && config.founding().replaceLostDisks()) {
+        if (described.isReplaced(ownUrls(member.get())) && config.founding().replaceLostDisks()) {
             listener.onTaken(new MemberReplacedException());
             return;
         }
@@ -108,7 +110,7 @@ final class PlaceWatch {
         listener.onRemoved();
     }
 
-    private void copied(Url url) {
+    private void copied(String url) {
         if (!told.compareAndSet(false, true)) return;
         listener.onTaken(new IllegalStateException("this member runs at " + url + " already: " + config.dataDir()
                 + " is a copy of its data. To add a member, start it with an empty data directory; to move this one, stop it "
@@ -116,32 +118,20 @@ final class PlaceWatch {
     }
 
     /** The peer URLs of the other members, from the flags and from the applied membership. */
-    private Stream<Url> others(@Nullable MemberApi running) {
+    private Stream<String> others(@Nullable MemberApi running) {
         var founders = config.founding().initialCluster().entrySet().stream()
                 .filter(named -> !named.getKey().equals(config.name()))
-                .flatMap(named -> named.getValue().stream());
+                .flatMap(named -> named.getValue().stream().map(Url::text));
         if (running == null) return founders;
         var applied = running.state().members().all().stream()
                 .filter(other -> other.getID() != running.memberId())
-                .flatMap(other -> other.getPeerURLsList().stream())
-                .flatMap(text -> parsed(text).stream());
+                .flatMap(other -> other.getPeerURLsList().stream());
         return Stream.concat(founders, applied).distinct();
     }
 
-    /** The URLs at which the others look for this member, but which this process does not advertise. */
-    private Stream<Url> elsewhere(@Nullable MemberApi running) {
+    /** This member's peer URLs in the applied membership; until that has them, those of the flags. */
+    private List<String> ownUrls(@Nullable MemberApi running) {
         var own = running == null ? null : running.state().members().find(running.memberId());
-        if (own == null) return Stream.of();
-        return own.getPeerURLsList().stream()
-                .filter(url -> !identity.self().getPeerURLsList().contains(url))
-                .flatMap(text -> parsed(text).stream());
-    }
-
-    private static List<Url> parsed(String text) {
-        try {
-            return List.of(Url.parse(text));
-        } catch (BadValueException e) {
-            return List.of(); // spec M-9: not checked when it was set
-        }
+        return (own == null ? identity.self() : own).getPeerURLsList();
     }
 }

@@ -2,13 +2,12 @@ package io.actd.node.run;
 
 import io.actd.node.flag.Url;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.time.Duration;
 import java.util.List;
 
-/** Finds out whether listeners can be opened, before data is touched for nothing, and whether others' are open. */
+/** Finds out whether listeners can be opened, before data is touched for nothing. */
 final class Ports {
     private Ports() {}
 
@@ -25,10 +24,10 @@ final class Ports {
         }
     }
 
-    /** @throws IOException if no process accepts a connection there in time */
-    static void probe(Url url, Duration timeout) throws IOException {
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(url.host(), url.portNumber()), Math.toIntExact(timeout.toMillis()));
+    /** A loopback address with a port that is free now. */
+    static InetSocketAddress freeOnLoopback() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
         }
     }
 

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this member has bootstrapped a cluster that exists already. The members of that cluster keep sending to this
+ * Notices that this member has bootstrapped a cluster that exists already. The members of that cluster keep dialing this
  * member's URL. The watch asks each such sender to describe its cluster, and {@link SecondBootstrap} judges the response.
  * Thread-safe.
  */
@@ -39,7 +39,7 @@ final class SecondBootstrapWatch {
     private final NodeConfig config;
     private final Environment environment;
     private final BooleanSupplier isReady;
-    private final Map<Url, CompletableFuture<Void>> requests = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Void>> requests = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> detected = new CompletableFuture<>();
 
     /** @param isReady whether the member has applied the log with which it started */
@@ -60,7 +60,7 @@ final class SecondBootstrapWatch {
         return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    /** A member of another history, which has these peer URLs, has sent a message. Does not block. */
+    /** A member of another history, which has these peer URLs, has tried to connect. Does not block. */
     void onOtherHistory(MemberApi member, List<String> peerUrls) {
         if (config.founding().forceNew() || detected.isDone() || !rule(member).isPossible()) return;
         // Every initial member took part in the bootstrap. If one of them has another history now, its own disk is
@@ -68,23 +68,20 @@ final class SecondBootstrapWatch {
         boolean known = member.state().members().all().stream()
                 .anyMatch(other -> !Collections.disjoint(other.getPeerURLsList(), peerUrls));
         requests.values().removeIf(CompletableFuture::isDone);
-        if (known || peerUrls.isEmpty() || requests.size() >= MAX_REQUESTS) return;
-        try {
-            requests.computeIfAbsent(Url.parse(Collections.min(peerUrls)), url -> ask(member, url));
-        } catch (BadValueException e) {
-            log.atDebug().setCause(e).log("a member of another history has an invalid peer URL");
+        if (known) return;
+        for (var peerUrl : peerUrls) {
+            if (requests.size() < MAX_REQUESTS) requests.computeIfAbsent(peerUrl, url -> ask(member, url));
         }
     }
 
-    private CompletableFuture<Void> ask(MemberApi member, Url url) {
-        if (url.unix()) return CompletableFuture.completedFuture(null);
-        return enquiry.ask(url.host(), url.portNumber(), 0, REQUEST_TIMEOUT)
+    private CompletableFuture<Void> ask(MemberApi member, String url) {
+        return enquiry.ask(url, 0, REQUEST_TIMEOUT)
                 .thenAcceptAsync(
                         response -> {
                             if (response instanceof Described described) judge(member, url, described);
                         },
                         Thread::startVirtualThread) // may write a file
-                .exceptionally(failure -> null) // the peer's next message causes the next request
+                .exceptionally(failure -> null) // the peer's next handshake causes the next request
                 .toCompletableFuture();
     }
 
@@ -104,7 +101,7 @@ final class SecondBootstrapWatch {
         return self == null ? List.of() : self.getPeerURLsList();
     }
 
-    private synchronized void judge(MemberApi member, Url from, Described described) {
+    private synchronized void judge(MemberApi member, String from, Described described) {
         boolean stops =
                 switch (rule(member).evidence(described)) {
                     case NONE -> false;

@@ -49,6 +49,13 @@ record Security(
                 audit(config));
     }
 
+    /** The context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such a URL. */
+    TlsContext peersOrOpen(NodeConfig config) throws TlsException {
+        if (peers.isPresent()) return peers.get();
+        var hosts = config.places().peers().stream().map(Url::host).toList();
+        return context(config, "peer", config.security().peers(), hosts);
+    }
+
     private static Optional<AuditFile> audit(NodeConfig config) throws StartException {
         if (config.audit().isEmpty()) return Optional.empty();
         var settings = config.audit().get();
@@ -79,16 +86,18 @@ record Security(
                 .toList();
         if (secure.isEmpty()) return Optional.empty();
         try {
-            var complete = settings;
-            if (settings.selfSigned()) {
-                var directory = config.dataDir().resolve("fixtures").resolve(side);
-                complete = settings.with(
-                        SelfSigned.in(directory, secure, config.security().selfSignedYears()));
-            }
-            return Optional.of(TlsContext.open(complete));
+            return Optional.of(context(config, side, settings, secure));
         } catch (TlsException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static TlsContext context(NodeConfig config, String side, TlsSettings settings, List<String> hosts)
+            throws TlsException {
+        if (!settings.selfSigned()) return TlsContext.open(settings);
+        var directory = config.dataDir().resolve("fixtures").resolve(side);
+        return TlsContext.open(
+                settings.with(SelfSigned.in(directory, hosts, config.security().selfSignedYears())));
     }
 
     /**

@@ -1,77 +1,169 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
+import io.actd.peer.TlsProvider;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * TLS between members, for Artery. If certificates are demanded, that of an incoming connection must be for a host of some
- * member, unless it names none (spec OP-113; etcd compares with the caller's address, which Artery does not tell).
+ * TLS between members. If client certificates are required, one that names hosts must name the address that the connection comes from, as
+ * in etcd (spec OP-113), or the host of a member, which also works through a proxy or NAT. Thread-safe.
  */
-public final class PeerTls implements SSLEngineProvider {
-    private final TlsContext context;
+public final class PeerTls implements TlsProvider {
+    private final Callable<TlsContext> opener;
     private final Supplier<Collection<String>> memberHosts;
+    private @Nullable TlsContext context;
 
-    /** @param memberHosts of all members as far as this one knows; empty: every trusted certificate is accepted */
-    public PeerTls(TlsContext context, Supplier<Collection<String>> memberHosts) {
-        this.context = context;
+    /**
+     * @param opener called at the first use; a member that listens on http needs TLS only if a peer has an https URL
+     * @param memberHosts of all members as far as this one knows; empty: every trusted certificate is accepted
+     */
+    public PeerTls(Callable<TlsContext> opener, Supplier<Collection<String>> memberHosts) {
+        this.opener = opener;
         this.memberHosts = memberHosts;
     }
 
-    @Override
-    public SSLEngine createServerSSLEngine(String hostname, int port) {
-        return context.server();
-    }
-
-    @Override
-    public SSLEngine createClientSSLEngine(String hostname, int port) {
-        return context.client(hostname, port);
-    }
-
-    /** The engine has compared the server's certificate with its host. */
-    @Override
-    public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
-        return Option.empty();
-    }
-
-    @Override
-    public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
-        if (!context.demandsCertificates()) return Option.empty();
+    private synchronized TlsContext context() throws SSLException {
         try {
-            var certificate = (X509Certificate) session.getPeerCertificates()[0];
-            var names = CertificateNames.of(certificate);
-            var hosts = memberHosts.get();
-            if (names.isEmpty() || hosts.isEmpty() || hosts.stream().anyMatch(host -> isFor(names, host))) {
-                return Option.empty();
-            }
-            return Option.apply(new TlsException("the certificate of " + certificate.getSubjectX500Principal()
-                    + " is for " + names.dns() + names.addresses() + ", and no member is there"));
-        } catch (SSLPeerUnverifiedException e) {
-            return Option.apply(e);
+            if (context == null) context = opener.call();
+            return context;
+        } catch (Exception e) {
+            throw new SSLException(e.getMessage(), e);
         }
     }
 
-    private static boolean isFor(CertificateNames names, String host) {
-        return names.cover(host) || (!names.addresses().isEmpty() && resolves(names, host));
+    @Override
+    public SSLEngine server() throws SSLException {
+        return context().server();
     }
 
-    private static boolean resolves(CertificateNames names, String host) {
-        if (InetAddresses.isInetAddress(host)) return false;
+    @Override
+    public SSLEngine client(String host, int port) throws SSLException {
+        var engine = context().client(host, port);
+        return isVerifiedByJdk(host) ? engine : withoutHostnameCheck(engine);
+    }
+
+    @Override
+    public SSLEngine loopbackClient() throws SSLException {
+        return withoutHostnameCheck(context().client("localhost", -1));
+    }
+
+    private static SSLEngine withoutHostnameCheck(SSLEngine engine) {
+        var parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("");
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    /** The JDK rejects every certificate for a name such as {@code etcd_1}; {@link #verifyServer} checks those. */
+    private static boolean isVerifiedByJdk(String host) {
         try {
-            for (var address : InetAddress.getAllByName(host)) {
-                if (names.cover(InetAddresses.toAddrString(address))) return true;
-            }
-        } catch (UnknownHostException e) {
+            return InetAddresses.isInetAddress(host)
+                    || !new SNIHostName(host).getAsciiName().isEmpty();
+        } catch (IllegalArgumentException e) {
             return false;
         }
-        return false;
+    }
+
+    @Override
+    public void verifyServer(SSLSession session, String host) throws SSLException {
+        if (isVerifiedByJdk(host)
+                || !context().verifiesServers()
+                || CertificateNames.of(certificate(session)).cover(host)) return;
+        throw new SSLPeerUnverifiedException("the certificate is not valid for " + host);
+    }
+
+    @Override
+    public void verifyClient(SSLSession session, SocketAddress remote) throws SSLException {
+        if (!context().demandsCertificates() || !(remote instanceof InetSocketAddress source)) return;
+        var certificate = certificate(session);
+        var names = CertificateNames.of(certificate);
+        var hosts = memberHosts.get();
+        var address = source.getAddress();
+        // The checks that need no name server come first.
+        if (names.isEmpty()
+                || hosts.isEmpty()
+                || covers(names, address)
+                || hosts.stream().anyMatch(names::cover)) return;
+        if (resolvesTo(names, address)) return;
+        if (!names.addresses().isEmpty()
+                && hosts.stream().flatMap(host -> resolve(host).stream()).anyMatch(member -> covers(names, member)))
+            return;
+        throw new SSLPeerUnverifiedException("the certificate of " + certificate.getSubjectX500Principal() + " is for "
+                + names.dns() + names.addresses() + ", which is neither " + address.getHostAddress()
+                + " nor the host of a member");
+    }
+
+    private static X509Certificate certificate(SSLSession session) throws SSLPeerUnverifiedException {
+        return (X509Certificate) session.getPeerCertificates()[0];
+    }
+
+    private static boolean covers(CertificateNames names, InetAddress address) {
+        return names.cover(InetAddresses.toAddrString(address));
+    }
+
+    /** A wildcard is compared with the result of a reverse lookup. */
+    private static boolean resolvesTo(CertificateNames names, InetAddress address) {
+        return names.dns().stream()
+                .anyMatch(name -> name.startsWith("*.")
+                        ? names.cover(address.getCanonicalHostName())
+                        : resolve(name).contains(address));
+    }
+
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
+    /** The same certificates for Artery. The peer port has verified the names in a client's certificate before Artery sees it. */
+    public SSLEngineProvider forArtery() {
+        return new SSLEngineProvider() {
+            @Override
+            public SSLEngine createServerSSLEngine(String hostname, int port) {
+                return uncheckedContext().server();
+            }
+
+            @Override
+            public SSLEngine createClientSSLEngine(String hostname, int port) {
+                return uncheckedContext().client(hostname.replaceFirst("\\.$", ""), port);
+            }
+
+            @Override
+            public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+                return Option.empty();
+            }
+
+            @Override
+            public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+                return Option.empty();
+            }
+        };
+    }
+
+    private TlsContext uncheckedContext() {
+        try {
+            return context();
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

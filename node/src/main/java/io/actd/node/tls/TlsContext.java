@@ -262,6 +262,11 @@ public final class TlsContext {
         return parameters;
     }
 
+    /** Spec OP-116. */
+    boolean verifiesServers() {
+        return !settings.selfSigned();
+    }
+
     /** Spec OP-110: an authority alone demands them, too. */
     public boolean demandsCertificates() {
         return settings.authenticate() || settings.trustedCa().isPresent();

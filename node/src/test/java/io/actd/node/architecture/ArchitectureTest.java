@@ -66,7 +66,6 @@ class ArchitectureTest {
         "io.actd.watch.."
     };
     private static final String BBOLT = "io.actd.bbolt..";
-    private static final String SOCKET = "io.actd.socket..";
     private static final String PROTOCOL = "io.actd.protocol..";
     private static final String API = "io.actd.api..";
     private static final String NODE = "io.actd.node..";
@@ -91,7 +90,7 @@ class ArchitectureTest {
     void every_package_has_its_place() {
         classes()
                 .should()
-                .resideInAnyPackage(with(RAFT, with(PERSISTENCE, with(ACTORS, BBOLT, SOCKET, PROTOCOL, API, NODE))))
+                .resideInAnyPackage(with(RAFT, with(PERSISTENCE, with(ACTORS, BBOLT, PROTOCOL, API, NODE))))
                 .check(OURS);
     }
 
@@ -99,7 +98,6 @@ class ArchitectureTest {
     void nothing_points_up() {
         independent(RAFT, with(PERSISTENCE, with(ACTORS, API, NODE)));
         independent(PERSISTENCE, with(ACTORS, API, NODE));
-        independent(new String[] {SOCKET}, with(ACTORS, API, NODE));
         independent(ACTORS, API, NODE);
         independent(new String[] {API}, NODE);
     }
@@ -159,7 +157,6 @@ class ArchitectureTest {
                 }
             }
         }
-        found.remove("org.apache.pekko.remote.artery.tcp in TcpFraming.java");
         assertEquals(List.of(), List.copyOf(found));
     }
 

@@ -10,7 +10,6 @@ import io.actd.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
-import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
 import io.actd.state.MemberIds;
 import java.util.List;
@@ -98,7 +97,7 @@ class InitialClusterTest {
         assertEquals(List.of("http://127.0.0.1:1", "http://127.0.0.1:9"), self.getPeerURLsList());
         assertEquals(
                 List.of("http://127.0.0.1:2"),
-                cluster.others().stream().map(Url::text).toList());
+                cluster.others().stream().map(List::getFirst).toList());
     }
 
     @Test

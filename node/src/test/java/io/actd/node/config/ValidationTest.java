@@ -89,7 +89,6 @@ class ValidationTest {
                 "--cert-file=x|KeyFile and CertFile must both be present[key: , cert: x]",
                 "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b|--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive",
                 "--listen-peer-urls=https://127.0.0.1:1|cannot listen on TLS for 127.0.0.1:1: KeyFile and CertFile are not presented",
-                "--peer-auto-tls --listen-peer-urls=https://127.0.0.1:1|peer URLs are all http or all https: http://localhost:2380 beside https://127.0.0.1:1",
             })
     void refused(String args, String text) {
         assertEquals(

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.environment.Clock;
+import io.actd.environment.Environment;
+import io.actd.environment.Failpoints;
+import io.actd.environment.SystemDisk;
 import io.actd.identity.History;
-import io.actd.join.ClusterDirectory;
 import io.actd.join.ClusterEnquiry;
 import io.actd.join.JoinMessage;
 import io.actd.join.JoinMessage.ClusterAnswer;
@@ -20,21 +23,25 @@ import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
+import io.actd.node.tls.PeerTls;
 import io.actd.peer.PeerConfig;
+import io.actd.peer.PeerMetrics;
+import io.actd.peer.TcpNetwork;
 import io.actd.protocol.api.Member;
+import io.actd.testkit.Ports;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,20 +49,27 @@ import org.junit.jupiter.api.Test;
 class ArrivalTest {
     private static final String OWN = "http://127.0.0.1:1";
 
-    private final ActorTestKit joining = kit();
-    private final ActorTestKit running = kit();
-    private final ActorTestKit third = kit();
+    private final ActorTestKit kit =
+            ActorTestKit.create(PeerConfig.withoutCluster().withFallback(ConfigFactory.load()));
+    private final List<TcpNetwork> networks = new ArrayList<>();
+    private final String running = "http://127.0.0.1:" + Ports.free();
+    private final String third = "http://127.0.0.1:" + Ports.free();
 
-    private static ActorTestKit kit() {
-        var url = "http://127.0.0.1:0";
-        return ActorTestKit.create("actd", PeerConfig.of(url, List.of(url)).withFallback(ConfigFactory.load()));
+    private TcpNetwork network() {
+        var environment = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints());
+        var noTls = new PeerTls(
+                () -> {
+                    throw new IOException("no TLS");
+                },
+                List::of);
+        networks.add(new TcpNetwork(PeerMetrics.NONE, environment, noTls, urls -> {}));
+        return networks.getLast();
     }
 
     @AfterEach
     void stop() {
-        joining.shutdownTestKit();
-        running.shutdownTestKit();
-        third.shutdownTestKit();
+        kit.shutdownTestKit();
+        networks.forEach(TcpNetwork::close);
     }
 
     /** Joins a cluster of two, this member being the second, that has that version. */
@@ -65,8 +79,8 @@ class ArrivalTest {
 
     /** Joins a cluster of two, this member being the second, that answers so. */
     private long join(Function<List<Member>, Described> answer) throws Exception {
-        var other = url(running);
-        new Peer(running).response.set(answer.apply(List.of(member(1, other), member(2, OWN))));
+        var other = running;
+        new Peer(running).respond(answer.apply(List.of(member(1, other), member(2, OWN))));
         return arrival("a=" + other).settle().identity().self().getID();
     }
 
@@ -81,29 +95,29 @@ class ArrivalTest {
                 "--initial-advertise-peer-urls=" + OWN,
                 "--initial-cluster-state=" + state);
         var initial = InitialCluster.of(NodeConfig.of(CommandLine.parse(FlagTable.load(), flags)));
-        return new Arrival(initial, new ClusterEnquiry(joining.system()), 5, true);
-    }
-
-    private static String url(ActorTestKit kit) {
-        return "http://127.0.0.1:"
-                + Cluster.get(kit.system()).selfMember().address().getPort().get();
+        return new Arrival(initial, new ClusterEnquiry(network()), 5, true);
     }
 
     /** Another member, which accepts connections, and responds once it has a response. */
-    private static final class Peer {
-        final AtomicReference<@Nullable ClusterAnswer> response = new AtomicReference<>();
+    private final class Peer {
+        /** Completed by the first response. */
+        private volatile CompletableFuture<ClusterAnswer> response = new CompletableFuture<>();
+
         private final Semaphore requests = new Semaphore(0);
         private volatile boolean askedForPlace;
 
-        Peer(ActorTestKit kit) {
+        Peer(String url) throws IOException {
             var directory = Behaviors.<ClusterQuestion>receiveMessage(question -> {
-                var now = response.get();
-                if (now != null) question.replyTo().tell(now);
+                response.thenAccept(question.replyTo()::tell);
                 askedForPlace |= question.replacement() != 0;
                 requests.release();
                 return Behaviors.same();
             });
-            kit.system().systemActorOf(directory, ClusterDirectory.NAME, Props.empty());
+            network().listen(List.of(url), kit.system(), ClusterEnquiry.responder(kit.spawn(directory), kit.system()));
+        }
+
+        void respond(ClusterAnswer answer) {
+            if (!response.complete(answer)) response = CompletableFuture.completedFuture(answer);
         }
 
         /** Returns when the joining member has had this peer's response several times, and still asks. */
@@ -115,7 +129,7 @@ class ArrivalTest {
 
     /** The response of a member of a, b and c that knows no leader. */
     private Described described(long history, Map<Long, Long> disks) {
-        var members = List.of(member(1, url(running)), member(2, OWN), member(3, url(third)));
+        var members = List.of(member(1, running), member(2, OWN), member(3, third));
         return new Described(
                 new RunningCluster(7, "", members, History.forced(history, 0), disks), false, false, false, 0);
     }
@@ -130,12 +144,12 @@ class ArrivalTest {
     void restoreHasChangedTheClusterId_theOldClusterStillCounts() throws Exception {
         var restored = new Peer(running);
         var old = new Peer(third);
-        var arrival = arrival("a=" + url(running) + ",c=" + url(third), "new");
+        var arrival = arrival("a=" + running + ",c=" + third, "new");
         long idOfTheFlags = ((JoinMessage.Founder) arrival.answer()).clusterId();
         var members = described(0xaa, Map.of()).cluster().members();
         var backup = new RunningCluster(idOfTheFlags, "", members, History.forced(0xaa, 0), Map.of());
-        restored.response.set(new Described(backup, false, false, false, 0));
-        old.response.set(described(0xbb, Map.of()));
+        restored.respond(new Described(backup, false, false, false, 0));
+        old.respond(described(0xbb, Map.of()));
         var settled = settle(arrival);
         old.awaitMoreRequests();
         restored.awaitMoreRequests();
@@ -147,21 +161,21 @@ class ArrivalTest {
     void peersWithDifferentHistories_noneIsJoined_alsoIfOneIsSlow() throws Exception {
         var restored = new Peer(running);
         var slow = new Peer(third);
-        restored.response.set(described(0xaa, Map.of()));
-        var arrival = arrival("a=" + url(running) + ",c=" + url(third));
+        restored.respond(described(0xaa, Map.of()));
+        var arrival = arrival("a=" + running + ",c=" + third);
         var settled = settle(arrival);
         restored.awaitMoreRequests();
 
-        slow.response.set(new Starting(7, History.forced(0xbb, 0)));
-        joining.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
-            assertTrue(arrival.obstacle().contains("history aa at " + url(running) + "; history bb at " + url(third)));
+        slow.respond(new Starting(7, History.forced(0xbb, 0)));
+        kit.createTestProbe().awaitAssert(Duration.ofSeconds(60), () -> {
+            assertTrue(arrival.obstacle().contains("history aa at " + running + "; history bb at " + third));
             return null;
         });
-        slow.response.set(described(0xbb, Map.of(2L, 9L)));
+        slow.respond(described(0xbb, Map.of(2L, 9L)));
         slow.awaitMoreRequests();
         assertFalse(settled.isDone() || slow.askedForPlace);
 
-        slow.response.set(NotReady.INSTANCE); // its disk was wiped
+        slow.respond(NotReady.INSTANCE); // its disk was wiped
         assertEquals(0xaa, settled.get(60, TimeUnit.SECONDS).history().id());
     }
 
@@ -170,9 +184,9 @@ class ArrivalTest {
     void onePeerHasForgottenThatThisMemberRan_itsOldIdIsNotReused() throws Exception {
         var restored = new Peer(running);
         var intact = new Peer(third);
-        restored.response.set(described(0xaa, Map.of()));
-        intact.response.set(described(0xaa, Map.of(2L, 9L)));
-        var settled = settle(arrival("a=" + url(running) + ",c=" + url(third)));
+        restored.respond(described(0xaa, Map.of()));
+        intact.respond(described(0xaa, Map.of(2L, 9L)));
+        var settled = settle(arrival("a=" + running + ",c=" + third));
         intact.awaitMoreRequests();
         restored.awaitMoreRequests();
         assertTrue(settled.cancel(true), "it has joined");
@@ -186,6 +200,19 @@ class ArrivalTest {
     void clusterOfALaterVersion_isNotJoined() { // spec OP-35
         var refusal = assertThrows(StartException.class, () -> join("3.99.0"));
         assertEquals("incompatible with current running cluster", refusal.getMessage());
+    }
+
+    @Test
+    void peerHasTwoUrlsAndTheFirstFails_itIsAskedAtTheOther() throws Exception {
+        var dead = "http://127.0.0.1:10";
+        var members = List.of(member(1, dead).toBuilder().addPeerURLs(running).build(), member(2, OWN));
+        new Peer(running).respond(new Described(new RunningCluster(7, "", members), false, false, true, 0));
+        assertEquals(
+                7,
+                settle(arrival("a=" + dead + ",a=" + running))
+                        .get(60, TimeUnit.SECONDS)
+                        .identity()
+                        .clusterId());
     }
 
     @Test

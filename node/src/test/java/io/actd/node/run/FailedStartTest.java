@@ -62,7 +62,7 @@ class FailedStartTest {
 
     /** Pekko loads these when its system has only a scheduler, and when it has actors. */
     @ParameterizedTest
-    @ValueSource(strings = {"org.apache.pekko.cluster.ClusterActorRefProvider", "io.actd.peer.PacketSerializer"})
+    @ValueSource(strings = {"org.apache.pekko.cluster.ClusterActorRefProvider", "io.actd.peer.ShutdownDeadline$Id"})
     void linkageErrorWhileTheActorSystemIsCreated_isThrown(String missing) {
         var broken = new ClassLoader(getClass().getClassLoader()) {
             @Override
