@@ -74,12 +74,17 @@ public final class ClusterDirectory {
         var table = member.state().members();
         var version = table.version();
         var history = member.disk().history();
+        var members = table.all();
+        var disks = table.disks();
+        // While the applier replaces a member, the table may list it without its disk.
+        if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
+            return new Starting(member.clusterId(), history);
         var cluster = new RunningCluster(
                 member.clusterId(),
                 version == null ? "" : version.toString(),
-                table.all(),
+                members,
                 history,
-                disks(history.founders(), table.disks()));
+                disks(history.founders(), disks));
         return new Described(
                 cluster,
                 table.wasRemoved(about),

@@ -80,12 +80,13 @@ final class Dialer {
 
     private void handshake(Channel channel, PeerUrl url, HandshakeRequest request, ResponseHandler<?> handler)
             throws IOException, InterruptedException {
+        // TLS comes first, so that no byte reaches the decoder unauthenticated.
+        var ssl = url.tls() ? io.sslHandler(tls.client(url.serverName(), url.port())) : null;
+        if (ssl != null) channel.pipeline().addLast(ssl);
         var decoder = new FrameDecoder();
         decoder.budget(new Semaphore(MAX_RESPONSE_BYTES));
         channel.pipeline().addLast(decoder, new FrameEncoder(), handler);
-        if (url.tls()) {
-            var ssl = io.sslHandler(tls.client(url.serverName(), url.port()));
-            channel.pipeline().addFirst(ssl);
+        if (ssl != null) {
             var done = ssl.handshakeFuture();
             if (!done.await(PeerIo.HANDSHAKE_TIMEOUT.toMillis()) || !done.isSuccess()) {
                 var reason = done.cause() == null ? "timeout" : PeerIo.describe(done.cause());

@@ -23,10 +23,13 @@ public final class PeerConfig {
      * @param bind a free port on loopback, to which the peer port relays Artery's connections
      * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
      *     https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a Pekko cluster of its own
+     * @param onlyTls whether the peer port requires TLS; then Artery's port does, too
      */
-    public static Config of(InetSocketAddress bind, List<String> urls) {
-        var loopback = new PeerUrl(false, bind.getAddress().getHostAddress(), bind.getPort());
-        var url = PeerUrl.forArtery(urls);
+    public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
+        var loopback = new PeerUrl(onlyTls, bind.getAddress().getHostAddress(), bind.getPort());
+        var url = PeerUrl.forArtery(urls.stream()
+                .filter(text -> !onlyTls || text.startsWith("https:"))
+                .toList());
         var canonical = url.orElse(loopback);
         var addresses = Map.of(
                 ARTERY_URL,

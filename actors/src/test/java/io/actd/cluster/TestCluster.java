@@ -95,7 +95,7 @@ final class TestCluster implements AutoCloseable {
         for (var self : founders) {
             var url = self.getPeerURLs(0);
             var system = ConfigFactory.parseString(queues)
-                    .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url)))
+                    .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false))
                     .withFallback(ConfigFactory.load());
             var config = cluster.config(self, MemberConfig.Start.FOUND, founders, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system));

@@ -1,11 +1,13 @@
 package io.actd.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerConfigTest {
     @ParameterizedTest
@@ -17,11 +19,17 @@ class PeerConfigTest {
     })
     void actorSystem_getsTheFirstAddressThatPekkoAccepts(
             String urls, String announced, String transport, String host, int port) {
-        var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")));
+        var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")), false);
         assertEquals(announced, PeerConfig.arteryUrl(config));
         assertEquals(transport, config.getString("pekko.remote.artery.transport"));
         assertEquals(host, config.getString("pekko.remote.artery.canonical.hostname"));
         assertEquals(port, config.getInt("pekko.remote.artery.canonical.port"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://etcd_1:2380", "http://stale:2380"})
+    void peerPortRequiresTls_soDoesArtery_whateverItsAddress(String url) {
+        assertTrue(PeerConfig.arteryHasTls(PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(url), true)));
     }
 
     @ParameterizedTest

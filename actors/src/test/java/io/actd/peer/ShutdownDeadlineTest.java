@@ -23,7 +23,7 @@ class ShutdownDeadlineTest {
     @Test
     void terminationWaitsForASilentPeer_theConnectionIsClosed() throws Exception {
         try (var peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of())
+            var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(), false)
                     .withFallback(ConfigFactory.load());
             var system =
                     ActorSystem.create(waitingFor(peer.getLocalPort()), "actd", config, DispatcherSelector.blocking());

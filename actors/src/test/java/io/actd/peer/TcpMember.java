@@ -69,7 +69,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         this.url = url;
         this.withCluster = withCluster;
         var peers = withCluster
-                ? PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url))
+                ? PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false)
                 : PeerConfig.withoutCluster();
         var opened = new CompletableFuture<PeerTransport>();
         system = ActorSystem.create(

@@ -28,6 +28,7 @@ import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
 import io.actd.node.dispatch.ActorSystems;
 import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
 import io.actd.peer.PeerConfig;
@@ -125,7 +126,10 @@ public final class Node {
     private ActorSystem<Object> createSystem(PeerTls tls) {
         var guardian = Guardian.create(this::member);
         try {
-            var peers = PeerConfig.of(Ports.freeOnLoopback(), Parts.arteryUrls(config));
+            var peers = PeerConfig.of(
+                    Ports.freeOnLoopback(),
+                    Parts.arteryUrls(config),
+                    config.places().peers().stream().allMatch(Url::secure));
             return ActorSystems.create(guardian, Parts.SYSTEM_NAME, setup(peers, tls));
         } catch (IOException | RemoteTransportException e) {
             log.atWarn()
