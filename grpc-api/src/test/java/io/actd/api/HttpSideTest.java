@@ -236,7 +236,7 @@ class HttpSideTest {
     }
 
     @Test
-    void reflection_namesTheServices() throws Exception {
+    void reflection_namesTheServices() throws Exception { // spec MD-6
         var answers = new Answered<Empty, Empty>();
         var requests = StreamCallsTest.bidi(
                 server.channel(),

@@ -143,7 +143,7 @@ class LargeResponseTest {
     void waitingRequests_countInBytes_butStatusIsAlwaysServed() {
         exhaust(Memory.Holder.CALLS, 10_000);
         assertEquals(0, calls.get("short").getCount());
-        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.get("long".repeat(5_000))));
+        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.get("long".repeat(10_000))));
         server.member().memory().of(Memory.Holder.CALLS).take(10_000);
         var request = StatusRequest.getDefaultInstance();
         var status = LiveServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
