@@ -234,6 +234,8 @@ public final class Member implements Server {
         Target present = config().target();
         launch(config().as(Target.EARLIER_ACTD));
         ends.areAwaited();
+        // The earlier build has no AOT cache, so its start may take longer than an exit is given.
+        if (process.awaitReadyOrExit()) throw new AssertionError(this + " serves on the data of a later version");
         endsTelling(DOWNGRADE);
         restartAs(present);
     }
