@@ -10,25 +10,22 @@
   <licenses><license><name>Apache-2.0</name></license></licenses>
 
   <modules>
-    <module>environment</module>
-    <module>testkit</module>
-    <module>raft</module>
     <module>protocol</module>
-    <module>bbolt</module>
+    <module>raft</module>
     <module>persistence</module>
     <module>actors</module>
     <module>grpc-api</module>
     <module>node</module>
-    <module>client</module>
-    <module>junit5</module>
-    <module>pekko</module>
-    <module>pekko-persistence</module>
-    <module>examples</module>
-    <module>ctl</module>
-    <module>checkers</module>
-    <module>simulation</module>
+    <module>cli</module>
+    <module>clients/java</module>
+    <module>clients/junit5</module>
+    <module>clients/pekko</module>
+    <module>clients/pekko-persistence</module>
+    <module>clients/examples</module>
+    <module>testing/testkit</module>
+    <module>testing/simulation</module>
+    <module>testing/bench</module>
     <module>multi-jvm-tests</module>
-    <module>bench</module>
   </modules>
 
   <properties>
@@ -72,7 +69,7 @@
     <maven.source.skip>true</maven.source.skip>
     <!-- false: the package phase also runs members and tools to create their AOT caches. -->
     <aot.skip>true</aot.skip>
-    <!-- Tests with this tag are left to ./soak. -->
+    <!-- Tests with this tag are left to testing/soak. -->
     <left.to.soak>soak</left.to.soak>
     <!-- Tests, and members under test, live for seconds: the second compiler would take half of two processors and never be done. -->
     <short.life>-XX:TieredStopAtLevel=1</short.life>
@@ -92,18 +89,16 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-grpc-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId><version>${pekko.version}</version></dependency>

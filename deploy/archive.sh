@@ -11,13 +11,13 @@ mkdir -p "$top/bin" "$top/lib/actd" "$top/lib/tools/lib" "$top/lib/scripts" "$to
 
 cp bin/actd bin/actdctl bin/actdutl deploy/actd-warm "$top/bin/"
 cp -r node/target/actd/lib node/target/actd/native "$top/lib/actd/"
-for jar in ctl/target/tools/lib/*.jar; do
+for jar in cli/target/tools/lib/*.jar; do
     same=$top/lib/actd/lib/${jar##*/}
     if cmp -s "$jar" "$same"; then ln "$same" "$top/lib/tools/lib/"; else cp "$jar" "$top/lib/tools/lib/"; fi
 done
-cp node/src/main/scripts/find-jdk.sh ctl/src/main/scripts/tool.sh "$top/lib/scripts/"
+cp node/src/main/scripts/find-jdk.sh cli/src/main/scripts/tool.sh "$top/lib/scripts/"
 cp node/src/main/scripts/train.sh "$top/lib/scripts/train-actd.sh"
-cp ctl/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
+cp cli/src/main/scripts/train.sh "$top/lib/scripts/train-tools.sh"
 cp deploy/systemd/* "$top/lib/systemd/"
 cp -r LICENSE CHANGELOG.md docs "$out/bom.json" "$top/"
 

@@ -10,7 +10,7 @@
   <dependencies>
     <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency> <!-- optional in actd-node -->
-    <dependency><groupId>io.actd</groupId><artifactId>actd-ctl</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 
   <build>

@@ -7,14 +7,14 @@
   <description>Real processes under real clients and real faults</description>
 
   <properties>
-    <!-- actd: the packaged product. etcd: the etcd of bench/get-etcd, to check the tests themselves. -->
+    <!-- actd: the packaged product. etcd: the etcd of testing/bench/get-etcd, to check the tests themselves. -->
     <target>actd</target>
     <actd.command>${project.basedir}/../bin/actd</actd.command>
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-checkers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
@@ -56,7 +56,7 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>
-          <groupId>io.actd</groupId><artifactId>actd-ctl</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <groupId>io.actd</groupId><artifactId>actd-cli</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>

@@ -9,9 +9,7 @@
   <properties><test.jvms>3</test.jvms></properties>
 
   <dependencies>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-environment</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-raft</artifactId></dependency>
-    <dependency><groupId>io.actd</groupId><artifactId>actd-bbolt</artifactId></dependency>
     <dependency><groupId>io.actd</groupId><artifactId>actd-protocol</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId></dependency>
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni</artifactId></dependency>
@@ -23,6 +21,25 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Other modules' tests use the simulated disk, the in-memory backend and the failpoint schedule. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <skip>false</skip> <!-- Maven resolves it even with -Dmaven.test.skip -->
+              <includes><include>io/actd/persistence/testkit/**</include><include>META-INF/services/**</include></includes>
+              <excludes><exclude>**/*Test.class</exclude><exclude>**/*Test$*.class</exclude></excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

@@ -82,7 +82,7 @@ func warmUp(t testing.TB, client *clientv3.Client) {
 	}
 }
 
-// order tells ./works-with to restart or replace the members, and waits until it has.
+// order tells testing/works-with to restart or replace the members, and waits until it has.
 func order(what string) {
 	fmt.Println(what)
 	fmt.Scanln()

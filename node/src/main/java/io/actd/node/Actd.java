@@ -1,11 +1,11 @@
 package io.actd.node;
 
-import io.actd.environment.Failpoints;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.run.Exit;
-import io.actd.node.run.Node;
-import io.actd.node.run.Program;
-import io.actd.node.run.StartException;
+import io.actd.node.server.Exit;
+import io.actd.node.server.Node;
+import io.actd.node.server.Program;
+import io.actd.node.server.StartException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

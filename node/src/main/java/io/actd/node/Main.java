@@ -1,7 +1,7 @@
 package io.actd.node;
 
-import io.actd.environment.Failpoints;
-import io.actd.invariant.Invariant;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.raft.invariant.Invariant;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Validation;
 import io.actd.node.config.Version;
@@ -17,9 +17,9 @@ import io.actd.node.flag.UsageException;
 import io.actd.node.log.Levels;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.node.run.Exit;
-import io.actd.node.run.Node;
-import io.actd.node.run.StartException;
+import io.actd.node.server.Exit;
+import io.actd.node.server.Node;
+import io.actd.node.server.StartException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLConnection;
@@ -118,7 +118,7 @@ public final class Main {
         if (!environment.getOrDefault("ACTD_FAILPOINTS", "").isBlank())
             ServiceLoader.load(Failpoints.Schedule.class)
                     .findFirst()
-                    .orElseThrow(() -> new ConfigException("ACTD_FAILPOINTS needs actd-testkit in ACTD_CLASSPATH"))
+                    .orElseThrow(() -> new ConfigException("ACTD_FAILPOINTS needs the test jar of actd-persistence in ACTD_CLASSPATH"))
                     .arm(failpoints);
         Node.start(config, failpoints, PROCESS);
         Systemd.notifyReady();

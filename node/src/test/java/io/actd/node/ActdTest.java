@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.node.run.StartException;
+import io.actd.node.server.StartException;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.environment.Clock;
-import io.actd.environment.Environment;
-import io.actd.environment.Failpoints;
-import io.actd.environment.SystemDisk;
-import io.actd.identity.Marker;
-import io.actd.node.run.StartException;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.Marker;
+import io.actd.node.server.StartException;
 import io.actd.testkit.Authority;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.environment.Failpoints;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.run.Exit;
-import io.actd.node.run.Node;
-import io.actd.node.run.Program;
+import io.actd.node.server.Exit;
+import io.actd.node.server.Node;
+import io.actd.node.server.Program;
 import io.actd.testkit.Authority;
 import io.actd.testkit.Cable;
 import io.actd.testkit.Ports;

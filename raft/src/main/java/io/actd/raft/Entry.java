@@ -1,6 +1,6 @@
 package io.actd.raft;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 
 /**
  * One entry of the replicated log (§5.3).

@@ -1,6 +1,6 @@
 package io.actd.raft;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Effect.DropReason;
 import io.actd.raft.Effect.RoleName;
 import java.util.ArrayList;

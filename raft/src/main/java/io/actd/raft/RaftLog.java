@@ -1,6 +1,6 @@
 package io.actd.raft;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

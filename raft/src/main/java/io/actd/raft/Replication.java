@@ -1,6 +1,6 @@
 package io.actd.raft;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Message.AppendEntries;
 import io.actd.raft.Message.AppendEntriesReply;
 import java.util.ArrayList;

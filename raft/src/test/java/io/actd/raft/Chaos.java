@@ -3,7 +3,7 @@ package io.actd.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the simulation for one seed. As a program it tries seeds until a check fails ({@code ./museum} runs it with
+ * Runs the simulation for one seed. As a program it tries seeds until a check fails ({@code testing/mutation-test} runs it with
  * rules that have a bug in them).
  */
 final class Chaos {

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.AppendEntriesReply;
 import io.actd.raft.Message.RequestVote;

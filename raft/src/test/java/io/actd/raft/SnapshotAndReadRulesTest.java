@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.invariant.Invariant;
+import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Message.AppendEntries;
 import io.actd.raft.Message.AppendEntriesReply;
 import io.actd.raft.Message.Heartbeat;

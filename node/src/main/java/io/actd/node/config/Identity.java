@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.member.MemberConfig.Start;
+import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
 import java.util.Collection;

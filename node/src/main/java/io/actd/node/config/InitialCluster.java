@@ -1,12 +1,12 @@
 package io.actd.node.config;
 
-import io.actd.identity.Marker;
-import io.actd.join.RunningCluster;
-import io.actd.member.MemberConfig.Start;
+import io.actd.persistence.identity.Marker;
+import io.actd.actors.bootstrap.RunningCluster;
+import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
 import io.actd.protocol.api.Member;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.actd.node.config;
 
-import io.actd.backend.Library;
-import io.actd.corruption.CorruptionChecks;
-import io.actd.environment.SystemDisk;
-import io.actd.member.MemberConfig.AutoCompaction;
-import io.actd.member.MemberConfig.Reconfiguration;
+import io.actd.persistence.backend.Library;
+import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.actors.member.MemberConfig.AutoCompaction;
+import io.actd.actors.member.MemberConfig.Reconfiguration;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
@@ -14,7 +14,7 @@ import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
-import io.actd.wal.Wal;
+import io.actd.persistence.wal.Wal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.member.MemberConfig.AutoCompaction;
+import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.GoDuration;

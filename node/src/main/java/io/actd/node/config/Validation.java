@@ -7,7 +7,7 @@ import io.actd.node.flag.GoDuration;
 import io.actd.node.flag.Settings;
 import io.actd.node.flag.Url;
 import io.actd.node.tls.CipherSuites;
-import io.actd.peer.PeerMessage;
+import io.actd.actors.peer.PeerMessage;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.actd.node.config.DiscoveryFlags;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.actd.node.log;
 
-import io.actd.api.audit.AuditSink;
+import io.actd.grpc.audit.AuditSink;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

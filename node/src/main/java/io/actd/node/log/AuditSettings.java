@@ -1,7 +1,7 @@
 package io.actd.node.log;
 
 import com.google.protobuf.ByteString;
-import io.actd.api.audit.AuditConfig;
+import io.actd.grpc.audit.AuditConfig;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Settings;
 import java.nio.file.Path;

@@ -45,7 +45,7 @@ final class Line {
 
     /** etcd names the logger of the raft lines only. */
     static @Nullable String logger(ILoggingEvent event) {
-        return event.getLoggerName().startsWith("io.actd.role.") ? "raft" : null;
+        return event.getLoggerName().startsWith("io.actd.actors.role.") ? "raft" : null;
     }
 
     /** Key-values in order, then the error and, for errors, its stack. */

@@ -1,9 +1,9 @@
 package io.actd.node.metrics;
 
-import io.actd.door.Reads;
+import io.actd.actors.api.Reads;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;

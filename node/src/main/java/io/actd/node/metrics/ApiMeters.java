@@ -2,9 +2,9 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
-import io.actd.api.call.GrpcStatus;
-import io.actd.api.metrics.ApiMetrics;
-import io.actd.api.metrics.Limit;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.Limit;
 import io.actd.node.tracing.Tracing;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;

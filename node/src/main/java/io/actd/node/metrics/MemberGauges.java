@@ -1,10 +1,10 @@
 package io.actd.node.metrics;
 
-import io.actd.member.MemberApi;
-import io.actd.mvcc.Operations;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.mvcc.Operations;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;

@@ -2,10 +2,10 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
-import io.actd.door.MemberMetrics;
-import io.actd.door.SnapshotMetrics;
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.SnapshotMetrics;
 import io.actd.node.tracing.Tracing;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

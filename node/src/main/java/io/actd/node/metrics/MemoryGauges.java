@@ -1,7 +1,7 @@
 package io.actd.node.metrics;
 
-import io.actd.environment.Memory;
-import io.actd.environment.Memory.Holder;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.Memory.Holder;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
 /** Memory that the member holds for clients and peers, and its limits. */

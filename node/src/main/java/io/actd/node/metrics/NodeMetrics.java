@@ -1,11 +1,11 @@
 package io.actd.node.metrics;
 
-import io.actd.api.metrics.ApiMetrics;
-import io.actd.door.MemberMetrics;
-import io.actd.member.MemberApi;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.member.MemberApi;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.tracing.Tracing;
-import io.actd.peer.PeerMetrics;
+import io.actd.actors.peer.PeerMetrics;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 

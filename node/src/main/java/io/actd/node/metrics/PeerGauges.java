@@ -1,7 +1,7 @@
 package io.actd.node.metrics;
 
-import io.actd.member.MemberApi;
-import io.actd.state.MemberIds;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;

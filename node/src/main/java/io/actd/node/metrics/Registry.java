@@ -3,7 +3,7 @@ package io.actd.node.metrics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Doubles;
-import io.actd.api.metrics.ApiMetrics.Format;
+import io.actd.grpc.metrics.ApiMetrics.Format;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;

@@ -2,8 +2,8 @@ package io.actd.node.metrics;
 
 import static io.prometheus.metrics.model.snapshots.Unit.nanosToSeconds;
 
-import io.actd.door.SnapshotMetrics;
-import io.actd.state.MemberIds;
+import io.actd.actors.api.SnapshotMetrics;
+import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;

@@ -1,7 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.net.InetAddresses;
-import io.actd.peer.TlsProvider;
+import io.actd.actors.peer.TlsProvider;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.base.Suppliers;
-import io.actd.api.transport.Endpoint;
+import io.actd.grpc.transport.Endpoint;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;

@@ -1,6 +1,6 @@
 package io.actd.node.tls;
 
-import io.actd.api.auth.SignedTokens;
+import io.actd.grpc.auth.SignedTokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Key;

@@ -1,6 +1,6 @@
 package io.actd.node.tls;
 
-import io.actd.api.auth.CommonName;
+import io.actd.grpc.auth.CommonName;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

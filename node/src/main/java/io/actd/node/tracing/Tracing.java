@@ -1,6 +1,6 @@
 package io.actd.node.tracing;
 
-import io.actd.api.metrics.ApiMetrics.Trace;
+import io.actd.grpc.metrics.ApiMetrics.Trace;
 import io.actd.node.config.TracingFlags;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.SpanKind;
@@ -116,17 +116,17 @@ public final class Tracing implements AutoCloseable {
         underWay.remove(requestId);
     }
 
-    /** As {@link io.actd.door.MemberMetrics#persisted}. */
+    /** As {@link io.actd.actors.api.MemberMetrics#persisted}. */
     public void persisted(long index) {
         persisted.reached(index, System.nanoTime());
     }
 
-    /** As {@link io.actd.door.MemberMetrics#committed}. */
+    /** As {@link io.actd.actors.api.MemberMetrics#committed}. */
     public void committed(long index) {
         committed.reached(index, System.nanoTime());
     }
 
-    /** As {@link io.actd.door.MemberMetrics#applied(long, long)}. */
+    /** As {@link io.actd.actors.api.MemberMetrics#applied(long, long)}. */
     public void applied(long requestId, long index) {
         var call = underWay.isEmpty() ? null : underWay.remove(requestId);
         if (call == null) return;

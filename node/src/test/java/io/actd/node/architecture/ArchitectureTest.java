@@ -41,33 +41,33 @@ class ArchitectureTest {
             .withImportOption(place -> !place.contains("testkit"))
             .importPackages("io.actd");
 
-    private static final String[] RAFT = {"io.actd.raft..", "io.actd.invariant.."};
+    private static final String[] RAFT = {"io.actd.raft..", "io.actd.raft.invariant.."};
     private static final String[] PERSISTENCE = {
-        "io.actd.state..",
-        "io.actd.backend..",
-        "io.actd.copy..",
-        "io.actd.identity..",
-        "io.actd.mvcc..",
-        "io.actd.wal..",
-        "io.actd.environment.."
+        "io.actd.persistence.state..",
+        "io.actd.persistence.backend..",
+        "io.actd.persistence.snapshot..",
+        "io.actd.persistence.identity..",
+        "io.actd.persistence.mvcc..",
+        "io.actd.persistence.wal..",
+        "io.actd.persistence.environment.."
     };
     private static final String[] ACTORS = {
-        "io.actd.applier..",
-        "io.actd.corruption..",
-        "io.actd.door..",
-        "io.actd.join..",
-        "io.actd.lease..",
-        "io.actd.log..",
-        "io.actd.member..",
-        "io.actd.peer..",
-        "io.actd.role..",
-        "io.actd.snapshot..",
-        "io.actd.supervision..",
-        "io.actd.watch.."
+        "io.actd.actors.applier..",
+        "io.actd.actors.corruption..",
+        "io.actd.actors.api..",
+        "io.actd.actors.bootstrap..",
+        "io.actd.actors.lease..",
+        "io.actd.actors.wal..",
+        "io.actd.actors.member..",
+        "io.actd.actors.peer..",
+        "io.actd.actors.role..",
+        "io.actd.actors.snapshot..",
+        "io.actd.actors.supervision..",
+        "io.actd.actors.watch.."
     };
-    private static final String BBOLT = "io.actd.bbolt..";
+    private static final String BBOLT = "io.actd.persistence.bbolt..";
     private static final String PROTOCOL = "io.actd.protocol..";
-    private static final String API = "io.actd.api..";
+    private static final String API = "io.actd.grpc..";
     private static final String NODE = "io.actd.node..";
 
     private static void independent(String[] of, String... others) {
@@ -167,7 +167,7 @@ class ArchitectureTest {
                 .resideInAnyPackage(RAFT)
                 .should()
                 .dependOnClassesThat()
-                .resideOutsideOfPackages("io.actd.raft..", "io.actd.invariant..", "java..", "org.jspecify..")
+                .resideOutsideOfPackages("io.actd.raft..", "io.actd.raft.invariant..", "java..", "org.jspecify..")
                 .check(OURS);
     }
 
@@ -195,7 +195,7 @@ class ArchitectureTest {
     /** Everything that must run the same way in a simulation. */
     private static DescribedPredicate<JavaClass> simulated() {
         return JavaClass.Predicates.resideInAnyPackage(with(RAFT, with(PERSISTENCE, ACTORS)))
-                .and(DescribedPredicate.not(JavaClass.Predicates.resideInAPackage("io.actd.environment..")))
+                .and(DescribedPredicate.not(JavaClass.Predicates.resideInAPackage("io.actd.persistence.environment..")))
                 .as("code below the doors");
     }
 

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.identity.Marker;
-import io.actd.join.RunningCluster;
-import io.actd.member.MemberConfig.Start;
+import io.actd.persistence.identity.Marker;
+import io.actd.actors.bootstrap.RunningCluster;
+import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.protocol.api.Member;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.actd.member.MemberConfig.AutoCompaction;
+import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
 import io.actd.node.flag.Settings;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.LogSettings;
-import io.actd.state.MemberIds;
+import io.actd.persistence.state.MemberIds;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.actd.node.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.environment.Memory;
-import io.actd.environment.Memory.Holder;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.Memory.Holder;
 import org.junit.jupiter.api.Test;
 
 class MemoryGaugesTest {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.actd.api.metrics.ApiMetrics.Format;
+import io.actd.grpc.metrics.ApiMetrics.Format;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.actd.api.auth.CommonName;
+import io.actd.grpc.auth.CommonName;
 import io.actd.testkit.Authority;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContext;

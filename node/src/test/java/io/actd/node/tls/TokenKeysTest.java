@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.api.auth.SignedTokens;
-import io.actd.state.Identity;
+import io.actd.grpc.auth.SignedTokens;
+import io.actd.persistence.state.Identity;
 import io.actd.testkit.Authority;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,146 @@
+package io.actd.actors.bootstrap;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.ClusterQuestion;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.bootstrap.JoinMessage.NotReady;
+import io.actd.actors.bootstrap.JoinMessage.Starting;
+import io.actd.actors.member.MemberApi;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.Member;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the members of the cluster to any process that asks, from applied state, as etcd does at {@code /members} on its peer
+ * port (spec operations.md). A member that needs others before it can serve clients answers, too: it may need the very process that
+ * asks.
+ *
+ * <p>Sender: the {@link ClusterEnquiry} of any process that reaches the peer port, with few questions. Holds no state. If it
+ * fails it is not restarted, and later questions get no answer.
+ */
+public final class ClusterDirectory {
+    /** The name of this actor below {@code /system}. */
+    public static final String NAME = "actd-members";
+
+    private ClusterDirectory() {}
+
+    /**
+     * @param founder gives the answer until there is a member
+     * @param opened gives the member to describe, null until its state is loaded
+     * @param ready gives the same member, null until it serves clients
+     */
+    public static Behavior<ClusterQuestion> create(
+            Supplier<ClusterAnswer> founder,
+            Supplier<@Nullable MemberApi> opened,
+            Supplier<@Nullable MemberApi> ready) {
+        return Behaviors.receive((context, question) -> {
+            var member = opened.get();
+            var answer = member == null
+                    ? founder.get()
+                    : answer(
+                            member,
+                            ready.get(),
+                            question.about(),
+                            question.replacement(),
+                            context.getSystem().uptime());
+            question.replyTo().tell(answer);
+            if (member != null && question.replacement() != 0)
+                giveSeat(member, question.about(), question.replacement());
+            return Behaviors.same();
+        });
+    }
+
+    /**
+     * The answer at the moment.
+     *
+     * @param opened the member, null until its state is loaded
+     * @param ready the same member, null until it serves clients
+     * @param about id of the member the question is about, 0 if unknown
+     * @param replacement the disk that is to take its place, 0 for none
+     * @param uptimeSeconds how long this member has been running
+     */
+    public static ClusterAnswer answer(
+            @Nullable MemberApi opened, @Nullable MemberApi ready, long about, long replacement, long uptimeSeconds) {
+        if (opened == null) return NotReady.INSTANCE;
+        var member = ready == null && needsOthers(opened) ? opened : ready;
+        if (member == null)
+            return new Starting(opened.clusterId(), opened.disk().history());
+        var table = member.state().members();
+        var version = table.version();
+        var history = member.disk().history();
+        var members = table.all();
+        var disks = table.disks();
+        // While the applier replaces a member, the table may list it without its disk.
+        if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
+            return new Starting(member.clusterId(), history);
+        var cluster = new RunningCluster(
+                member.clusterId(),
+                version == null ? "" : version.toString(),
+                members,
+                history,
+                disks(history.founders(), disks));
+        return new Described(
+                cluster,
+                table.wasRemoved(about),
+                table.wasRemoved(replacement),
+                member.status().hasLeader(),
+                uptimeSeconds);
+    }
+
+    private static Map<Long, Long> disks(Map<Long, Long> founders, Map<Long, Long> later) {
+        var disks = new HashMap<>(founders);
+        disks.putAll(later);
+        return disks;
+    }
+
+    /**
+     * Proposes to give the place of a member to a disk without a log. This is possible if that member waits for its first
+     * disk, or if its disk counts as lost because the member is not connected. The process that wants the place asks again
+     * until it has it.
+     */
+    public static void giveSeat(MemberApi member, long memberId, long disk) {
+        if (!member.status().hasLeader()) return; // without a leader the proposal would only wait
+        var known = member.state().members().disks().get(memberId);
+        if (known != null && known == disk) return; // it has the place, but asked before it knew
+        if (known != null && known == 0) member.changeMembers(new MemberChange.Bind(memberId, disk), outcome -> {});
+        else replace(member, memberId, disk);
+    }
+
+    private static void replace(MemberApi member, long lost, long disk) {
+        var table = member.state().members();
+        var old = table.find(lost);
+        // Founders that told each other their disks can replace one, even before all of them have told their version.
+        boolean known = !member.disk().history().founders().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
+        if (old == null || table.find(disk) != null || !known) return;
+        boolean lives = member.memberId() == lost || member.connections().isConnected(lost);
+        // One replacement at a time: a refused proposal would only fill the log.
+        boolean another =
+                table.all().stream().anyMatch(other -> other.getID() != lost && table.isToVote(other.getID()));
+        if (lives || another) return;
+        var heir = Member.newBuilder()
+                .setID(disk)
+                .setName(old.getName())
+                .addAllPeerURLs(old.getPeerURLsList())
+                .setIsLearner(true)
+                .build();
+        member.changeMembers(new MemberChange.Replace(lost, heir), outcome -> {});
+    }
+
+    /**
+     * True if this member can not elect a leader alone, and has applied everything it knows to be committed: a conf change not
+     * applied yet may be the one that the asking process waits for.
+     */
+    private static boolean needsOthers(MemberApi waiting) {
+        var voters = waiting.state().membership().voters();
+        boolean alone = voters.size() == 1 && voters.contains(waiting.memberId());
+        return !voters.isEmpty()
+                && !alone
+                && waiting.state().appliedIndex() >= waiting.status().commitIndex();
+    }
+}

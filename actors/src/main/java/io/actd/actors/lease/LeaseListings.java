@@ -1,0 +1,128 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.Reads;
+import io.actd.actors.api.Reply;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.LeaseLeasesResponse;
+import io.actd.protocol.api.LeaseStatus;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. They are built on the list
+ * executor, whose few threads bound how many exist at a time; once encoded, they count as any other reply. A response whose objects
+ * would take more than half of the memory for replies fails with {@link Refusal#LEASE_LIST_TOO_LARGE}. Thread-safe.
+ */
+public final class LeaseListings {
+    /** Heap that a key in a response takes apart from its bytes. */
+    private static final long KEY_OVERHEAD_BYTES = 48;
+
+    /** Heap that a lease takes while it is sorted and listed. */
+    private static final long LEASE_BYTES = 96;
+
+    private static final int MAX_QUEUED = 4096;
+
+    private record Expiry(long leaseId, long atMillis) {}
+
+    private final Reads member;
+    private final AtomicInteger queued = new AtomicInteger();
+
+    public LeaseListings(Reads member) {
+        this.member = member;
+    }
+
+    /** Adds the keys to the leader's response, once this member has applied everything that was committed before the call. */
+    public void addCommittedKeys(LeaseTimeToLiveResponse response, Reply reply) {
+        member.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                addKeys(response, reply);
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                reply.done(Outcome.refused(refusal));
+            }
+        });
+    }
+
+    /** Adds the keys that are attached in the applied state (spec L-16). */
+    void addKeys(LeaseTimeToLiveResponse response, Reply reply) {
+        submit(reply, () -> {
+            var leases = member.state().leases();
+            var withKeys = response.toBuilder();
+            long bytesLeft = maxBytes();
+            for (var key : leases.keysOf(response.getID())) {
+                bytesLeft -= KEY_OVERHEAD_BYTES + key.size();
+                if (bytesLeft < 0) return Outcome.refused(Refusal.LEASE_LIST_TOO_LARGE);
+                withKeys.addKeys(key);
+            }
+            // Revoked meanwhile: the keys may be incomplete.
+            if (leases.find(response.getID()) == null)
+                withKeys.setTTL(-1).clearGrantedTTL().clearKeys();
+            return Outcome.ok(withKeys.build());
+        });
+    }
+
+    /**
+     * Lists all leases (spec L-17). The caller must wait for the reply before it calls again.
+     *
+     * @param clock the leader's leases, listed in order of expiry; null on other members, which list theirs by ID
+     */
+    void listLeases(@Nullable Collection<Lease> clock, Reply reply) {
+        if (member.state().leases().count() * LEASE_BYTES > maxBytes()) {
+            reply.done(Outcome.refused(Refusal.LEASE_LIST_TOO_LARGE));
+        } else if (clock == null) {
+            submit(
+                    reply,
+                    () -> leases(member.state().leases().all().stream()
+                            .map(lease -> status(lease.leaseId()))
+                            .toList()));
+        } else {
+            var expiries = clock.stream()
+                    .map(lease -> new Expiry(lease.id, lease.expiresAt))
+                    .toList();
+            submit(
+                    reply,
+                    () -> leases(expiries.stream()
+                            .sorted(Comparator.comparingLong(Expiry::atMillis).thenComparingLong(Expiry::leaseId))
+                            .map(expiry -> status(expiry.leaseId()))
+                            .toList()));
+        }
+    }
+
+    private static LeaseStatus status(long leaseId) {
+        return LeaseStatus.newBuilder().setID(leaseId).build();
+    }
+
+    private Outcome leases(List<LeaseStatus> leases) {
+        return Outcome.ok(LeaseLeasesResponse.newBuilder()
+                .setHeader(member.header(member.state().store().revision()))
+                .addAllLeases(leases)
+                .build());
+    }
+
+    private long maxBytes() {
+        return member.memory().of(Memory.Holder.REPLIES).limitBytes() / 2;
+    }
+
+    private void submit(Reply reply, Supplier<Outcome> build) {
+        if (queued.incrementAndGet() > MAX_QUEUED) {
+            queued.decrementAndGet();
+            reply.done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+            return;
+        }
+        member.listExecutor().execute(() -> {
+            queued.decrementAndGet();
+            reply.done(build.get());
+        });
+    }
+}

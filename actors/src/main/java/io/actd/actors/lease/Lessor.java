@@ -1,0 +1,536 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.Proposals;
+import io.actd.actors.api.Reads;
+import io.actd.actors.api.Reply;
+import io.actd.persistence.environment.Clock;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.persistence.state.LeaseChange;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Expiry clock of the leader; proposes revocations and checkpoints. A lease lives at least its time to live after its grant or
+ * its last answered keep-alive, even if the leader changes. Only a command in the log ends a lease.
+ *
+ * <p>Senders: the applier sends {@link Changed}, the Raft role sends {@link Promoted} and {@link Demoted}, the member's door
+ * and its {@code Forwarder} send the clients' questions.
+ *
+ * <p>Limits: revocations under way; checkpoints per round; requests that wait here, beyond which the answer is
+ * {@link Refusal#TOO_MANY_REQUESTS}. A member that does not lead keeps nothing. It refuses questions as
+ * {@link Refusal#NOT_LEADER}, and those that waited when it was deposed as {@link Refusal#LEADER_CHANGED}.
+ *
+ * <p>On failure: restarted. The leases are in the applied state, and their clock begins anew as after a change of leader.
+ * Requests that waited are refused.
+ */
+public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
+    /** Messages to the lessor. */
+    public sealed interface Command {}
+
+    /** The applier has applied these changes, in this order. */
+    public record Changed(List<LeaseChange> changes) implements Command {}
+
+    /** This member became leader: every lease gets its remaining life plus an election timeout (spec L-6). */
+    public record Promoted(long term) implements Command {}
+
+    /** This member leads no longer: nothing expires here (spec L-5). */
+    public enum Demoted implements Command {
+        INSTANCE
+    }
+
+    /** A question that only the leader's clock can answer. */
+    public sealed interface Question extends Command {
+        long leaseId();
+
+        Reply reply();
+    }
+
+    /** Answered with a LeaseKeepAliveResponse (spec L-10 to L-14). */
+    public record KeepAlive(long leaseId, Reply reply) implements Question {}
+
+    /** Answered with a LeaseTimeToLiveResponse (spec L-16). */
+    public record TimeToLive(long leaseId, boolean keys, Reply reply) implements Question {}
+
+    /** Answered with a LeaseLeasesResponse (spec L-17). */
+    public record Leases(Reply reply) implements Command {}
+
+    /** Sent by the only timer. */
+    enum Tick implements Command {
+        INSTANCE
+    }
+
+    /** This member surely leads and has applied everything committed before; or the refusal if that could not be confirmed. */
+    private record Confirmed(Object attempt, @Nullable Refusal refusal) implements Command {}
+
+    /** Everything that may concern this keep-alive is applied now; or the refusal if that could not be confirmed. */
+    private record RenewalSure(Renewal renewal, @Nullable Refusal refusal) implements Command {}
+
+    private record TimeToLiveSure(
+            TimeToLive request, @Nullable Refusal refusal) implements Command {}
+
+    /** The recorded remaining life of this lease is cleared, or could not be. */
+    private record CheckpointCleared(Lease lease, Renewal renewal, Outcome outcome) implements Command {}
+
+    private record RevokeEnded(Lease lease, Outcome outcome) implements Command {}
+
+    /** The list of leases was sent to the callers that waited for it. */
+    private enum Listed implements Command {
+        INSTANCE
+    }
+
+    private static final int CHECKPOINTS_PER_ROUND = 500;
+    private static final int MAX_REVOKING = 100;
+    private static final int MAX_WAITING = 10_000;
+
+    private final Reads member;
+    private final LessorSettings settings;
+    private final MemberMetrics metrics;
+    private final Clock time;
+    private final LeaseListings listings;
+    private final LeaseAnswers answers;
+    private final Consensus consensus;
+    private final long originNanos;
+
+    /** The term in which this actor was restarted as leader, or zero. Its earlier commands may not be applied yet. */
+    private final long restartedInTerm;
+
+    /** Zero unless this member leads. */
+    private long leadingTerm;
+    /** Null unless this member leads and has confirmed it once. */
+    private @Nullable LeaseClock clock;
+    /** True if leadership was confirmed and this process has not stalled since (spec L-13). */
+    private boolean confirmed;
+
+    private boolean confirming;
+    /** Identifies the last attempt, also across restarts of this actor. */
+    private Object confirmAttempt = new Object();
+
+    private long lastHeardMillis;
+
+    /** Requests that wait for leadership to be confirmed, in order. */
+    private final Deque<Question> parked = new ArrayDeque<>();
+
+    /** LeaseLeases callers that wait for the next list. One list is built at a time, and its callers share it. */
+    private final List<Reply> listCallers = new ArrayList<>();
+
+    private boolean listing;
+
+    /** Revocations under way to the log. */
+    private int revoking;
+
+    /** Keep-alives that wait for the revocation of an expired lease. */
+    private int waiting;
+
+    public static Behavior<Command> create(
+            Proposals log, Reads member, LessorSettings settings, Clock clock, MemberMetrics metrics) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new Lessor(context, timers, log, member, settings, clock, metrics)));
+    }
+
+    private Lessor(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            Proposals log,
+            Reads member,
+            LessorSettings settings,
+            Clock time,
+            MemberMetrics metrics) {
+        super(context);
+        this.member = member;
+        this.settings = settings;
+        this.time = time;
+        this.metrics = metrics;
+        this.listings = new LeaseListings(member);
+        this.answers = new LeaseAnswers(member, listings);
+        this.consensus = new Consensus(log, member, context.getSelf());
+        this.originNanos = time.nanoTime();
+        // Fixed delay: after a pause of the process one round is enough.
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
+        // After a restart of this actor the Raft role does not send Promoted again.
+        var status = member.status();
+        this.restartedInTerm = status.isLeader() ? status.term() : 0;
+        if (status.isLeader()) onPromoted(status.term());
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command message) {
+        try {
+            switch (message) {
+                case Changed changed -> onChanged(changed.changes());
+                case Promoted promoted -> onPromoted(promoted.term());
+                case Demoted demoted -> onDemoted();
+                case KeepAlive keepAlive ->
+                    whenLeading(keepAlive, () -> renew(new Renewal(keepAlive, answers.storeRevision(), false)));
+                case TimeToLive request -> whenLeading(request, () -> tell(request, false));
+                case Leases request -> onLeases(request.reply());
+                case Listed listed -> onListed();
+                case Tick tick -> onTick();
+                case Confirmed confirmation -> onConfirmed(confirmation);
+                case RenewalSure sure -> onRenewalSure(sure);
+                case TimeToLiveSure sure -> onTimeToLiveSure(sure);
+                case CheckpointCleared cleared -> onCheckpointCleared(cleared);
+                case RevokeEnded ended -> onRevokeEnded(ended);
+            }
+        } catch (RuntimeException e) {
+            var waiting = asked(message);
+            if (waiting != null) waiting.done(Outcome.refused(Refusal.STOPPED));
+            throw e;
+        }
+        return this;
+    }
+
+    /** The reply to refuse if handling this message fails, because it is not kept anywhere else yet; null if there is none. */
+    private static @Nullable Reply asked(Command message) {
+        return switch (message) {
+            case Question question -> question.reply();
+            case Leases leases -> leases.reply();
+            case RenewalSure sure -> sure.renewal().reply();
+            case TimeToLiveSure sure -> sure.request().reply();
+            case CheckpointCleared cleared -> cleared.renewal().reply();
+            default -> null;
+        };
+    }
+
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        if (signal instanceof PreRestart || signal instanceof PostStop) {
+            parked.forEach(request -> refuse(request, Refusal.STOPPED));
+            listCallers.forEach(reply -> reply.done(Outcome.refused(Refusal.STOPPED)));
+            takeWaiters().forEach(renewal -> renewal.reply().done(Outcome.refused(Refusal.STOPPED)));
+            return this;
+        }
+        return Behaviors.unhandled();
+    }
+
+    // ---- applied changes
+
+    private void onChanged(List<LeaseChange> changes) {
+        for (var change : changes) {
+            switch (change) {
+                case LeaseChange.Granted granted -> onGranted(granted);
+                case LeaseChange.Revoked revoked -> onRevoked(revoked.leaseId());
+                // This clock recorded it itself; the checkpoints of earlier leaders were read at the promotion.
+                case LeaseChange.Checkpointed checkpointed -> {}
+            }
+        }
+    }
+
+    private void onGranted(LeaseChange.Granted granted) {
+        metrics.leaseGranted(granted.ttlSeconds());
+        if (clock != null) clock.grant(granted.leaseId(), granted.ttlSeconds(), granted.grantId(), now());
+    }
+
+    private void onRevoked(long leaseId) {
+        metrics.leaseRevoked();
+        if (clock != null) gone(clock, leaseId);
+    }
+
+    /** Spec L-12: the keep-alives that waited for the revocation are answered now. */
+    private void gone(LeaseClock leases, long leaseId) {
+        var lease = leases.remove(leaseId);
+        if (lease == null) return;
+        waiting -= lease.waiters.size();
+        lease.waiters.forEach(answers::gone);
+    }
+
+    // ---- leading
+
+    private void onPromoted(long term) {
+        if (leadingTerm == term) return;
+        if (leadingTerm != 0) onDemoted();
+        leadingTerm = term;
+        confirm();
+    }
+
+    private void onDemoted() {
+        leadingTerm = 0;
+        confirmed = false;
+        confirming = false;
+        var waiters = takeWaiters();
+        clock = null;
+        waiters.forEach(renewal -> refuse(renewal.asked(), Refusal.LEADER_CHANGED));
+        unpark(request -> refuse(request, Refusal.LEADER_CHANGED));
+    }
+
+    private List<Renewal> takeWaiters() {
+        var waiters = new ArrayList<Renewal>(waiting);
+        if (clock != null && waiting > 0) clock.all().forEach(lease -> waiters.addAll(lease.waiters));
+        waiting = 0;
+        return waiters;
+    }
+
+    /** Asks for proof that this member leads and has applied everything committed. One attempt at a time. */
+    private void confirm() {
+        confirmed = false;
+        if (confirming) return;
+        confirming = true;
+        var attempt = new Object();
+        confirmAttempt = attempt;
+        if (clock == null && leadingTerm == restartedInTerm)
+            consensus.whenProposalsApplied(leadingTerm, refusal -> new Confirmed(attempt, refusal));
+        else consensus.whenApplied(refusal -> new Confirmed(attempt, refusal));
+    }
+
+    private void onConfirmed(Confirmed confirmation) {
+        if (!confirming || confirmation.attempt() != confirmAttempt) return;
+        confirming = false;
+        if (confirmation.refusal() != null) {
+            // The next tick asks again.
+            unpark(request -> refuse(request, Refusal.NOT_PRIMARY_LESSOR));
+            return;
+        }
+        confirmed = true;
+        lastHeardMillis = now();
+        if (clock == null) {
+            clock = LeaseClock.promoted(
+                    member.state().leases().all(),
+                    now(),
+                    settings.electionTimeoutMillis(),
+                    settings.checkpointMillis());
+        }
+        unpark(this::onMessage);
+        var leases = clock;
+        // Leases that expired while leadership was in doubt need not wait for the next tick.
+        if (confirmed && leases != null) lookAfter(leases);
+    }
+
+    private void unpark(Consumer<Question> handler) {
+        // One request at a time: if one fails, the others are still here to be refused.
+        for (int left = parked.size(); left > 0 && !parked.isEmpty(); left--) handler.accept(parked.remove());
+    }
+
+    /** Runs the action now if this member surely leads, later if it does not know yet. */
+    private void whenLeading(Question request, Runnable action) {
+        boolean promotionIsOnItsWay = leadingTerm == 0 && member.status().isLeader();
+        if (leadingTerm == 0 && !promotionIsOnItsWay) {
+            refuse(request, Refusal.NOT_LEADER);
+            return;
+        }
+        noticeStall();
+        if (confirmed) action.run();
+        else if (parked.size() < MAX_WAITING) parked.add(request);
+        else refuse(request, Refusal.TOO_MANY_REQUESTS);
+    }
+
+    /**
+     * Confirms leadership again after a stall, before this member answers for a lease or ends one: the others may have elected
+     * a new leader while this process slept (spec L-13, faults L1).
+     */
+    private void noticeStall() {
+        long now = now();
+        if (confirmed && now - lastHeardMillis > settings.stallMillis()) confirm();
+        lastHeardMillis = now;
+    }
+
+    private void onTick() {
+        if (leadingTerm == 0) {
+            // The promotion that these requests waited for did not come.
+            if (!member.status().isLeader()) unpark(request -> refuse(request, Refusal.LEADER_CHANGED));
+            return;
+        }
+        noticeStall();
+        var leases = clock;
+        if (!confirmed || leases == null) {
+            confirm();
+            return;
+        }
+        lookAfter(leases);
+    }
+
+    private void lookAfter(LeaseClock leases) {
+        revokeExpired(leases);
+        var checkpoints = leases.takeCheckpoints(now(), CHECKPOINTS_PER_ROUND); // spec L-7
+        if (!checkpoints.isEmpty()) consensus.checkpoint(leadingTerm, checkpoints);
+    }
+
+    // ---- expiry (spec L-5)
+
+    /** Proposes revocations up to the limit; each one that ends makes room for the next. */
+    private void revokeExpired(LeaseClock leases) {
+        for (var lease : leases.takeExpired(now(), MAX_REVOKING - revoking)) {
+            revoking++;
+            consensus.revoke(leadingTerm, lease, outcome -> new RevokeEnded(lease, outcome));
+        }
+    }
+
+    private void onRevokeEnded(RevokeEnded ended) {
+        revoking--;
+        var leases = clock;
+        if (leases == null) return;
+        if (ended.outcome() instanceof Outcome.Ok) metrics.leaseExpired();
+        var lease = ended.lease();
+        // After a new grant or a new promotion, the ID belongs to another object.
+        if (leases.find(lease.id) == lease) {
+            switch (ended.outcome()) {
+                // Changed removes the lease as well; if it does not come, the revocation is tried again.
+                case Outcome.Ok ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
+                case Outcome.Refused refused
+                when refused.refusal() == Refusal.LEASE_NOT_FOUND -> gone(leases, lease.id);
+                case Outcome.Refused refused ->
+                    leases.retry(lease, now() + settings.tick().toMillis());
+            }
+        }
+        revokeExpired(leases);
+    }
+
+    // ---- keep-alive
+
+    private void renew(Renewal renewal) {
+        var leases = clock;
+        if (leases == null) {
+            refuse(renewal.asked(), Refusal.LEADER_CHANGED);
+            return;
+        }
+        var lease = findApplied(leases, renewal.leaseId());
+        if (!renewal.sure() && (lease == null || mayBeWrong())) {
+            consensus.whenApplied(refusal -> new RenewalSure(renewal.nowSure(), refusal));
+        } else if (lease == null) {
+            answers.gone(renewal); // spec L-11
+        } else if (lease.isExpired(now())) {
+            awaitRevocation(lease, renewal);
+        } else if (lease.checkpointSeconds > 0) {
+            clearCheckpoint(lease, renewal);
+        } else {
+            leases.renew(lease, now());
+            metrics.leaseRenewed();
+            answers.renewed(renewal, lease.ttlSeconds);
+        }
+    }
+
+    /**
+     * Whether an answer about a lease could be wrong now. Then this member first makes sure that it leads, as for a
+     * linearizable read, and applies everything committed (spec L-13, faults L3).
+     *
+     * <p>A committed revocation that is not applied here may have been answered by another member already. And if there are
+     * other voters, one of them may have been elected and have ended the lease without this member's knowledge. A single other
+     * voter is enough for that, because a removed leader goes on for a while.
+     */
+    private boolean mayBeWrong() {
+        var state = member.state();
+        return state.appliedIndex() < member.status().commitIndex()
+                || state.membership().voters().stream().anyMatch(voter -> voter != member.memberId());
+    }
+
+    /** Null also for a lease whose revocation is applied but whose {@link Changed} has not come yet. */
+    private @Nullable Lease findApplied(LeaseClock leases, long leaseId) {
+        return member.state().leases().find(leaseId) == null ? null : leases.find(leaseId);
+    }
+
+    /** Spec L-12. */
+    private void awaitRevocation(Lease lease, Renewal renewal) {
+        if (waiting >= MAX_WAITING) {
+            renewal.reply().done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+            return;
+        }
+        waiting++;
+        lease.waiters.add(renewal);
+    }
+
+    /**
+     * Clears the recorded remaining life before the client gets its answer: otherwise the next leader would end the renewed
+     * lease too early.
+     */
+    private void clearCheckpoint(Lease lease, Renewal renewal) {
+        lease.clearsInFlight++;
+        consensus.clearCheckpoint(leadingTerm, lease, outcome -> new CheckpointCleared(lease, renewal, outcome));
+    }
+
+    private void onCheckpointCleared(CheckpointCleared cleared) {
+        cleared.lease().clearsInFlight--;
+        if (cleared.outcome() instanceof Outcome.Refused refused) {
+            cleared.renewal().reply().done(refused);
+            return;
+        }
+        cleared.lease().checkpointSeconds = 0;
+        renew(cleared.renewal());
+    }
+
+    private void onRenewalSure(RenewalSure sure) {
+        if (sure.refusal() != null) {
+            sure.renewal().reply().done(Outcome.refused(sure.refusal()));
+            return;
+        }
+        learn(sure.renewal().leaseId());
+        renew(sure.renewal());
+    }
+
+    /** Adds a lease whose grant is applied but whose {@link Changed} has not come yet. */
+    private void learn(long leaseId) {
+        if (clock == null || clock.find(leaseId) != null) return;
+        var info = member.state().leases().find(leaseId);
+        if (info != null) clock.grant(leaseId, info.ttlSeconds(), info.grantId(), now());
+    }
+
+    // ---- questions
+
+    private void tell(TimeToLive request, boolean sure) {
+        var leases = clock;
+        if (leases == null) {
+            refuse(request, Refusal.LEADER_CHANGED);
+            return;
+        }
+        var lease = findApplied(leases, request.leaseId());
+        if (!sure && (lease == null || mayBeWrong()))
+            consensus.whenApplied(refusal -> new TimeToLiveSure(request, refusal));
+        else if (lease == null) answers.unknown(request);
+        else answers.timeToLive(request, lease.ttlSeconds, lease.expiresAt - now());
+    }
+
+    private void onTimeToLiveSure(TimeToLiveSure sure) {
+        if (sure.refusal() != null) {
+            refuse(sure.request(), sure.refusal());
+            return;
+        }
+        learn(sure.request().leaseId());
+        tell(sure.request(), true);
+    }
+
+    private void onLeases(Reply reply) {
+        if (listCallers.size() < MAX_WAITING) listCallers.add(reply);
+        else reply.done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+        if (!listing) listLeases();
+    }
+
+    private void onListed() {
+        listing = false;
+        if (!listCallers.isEmpty()) listLeases();
+    }
+
+    private void listLeases() {
+        var callers = List.copyOf(listCallers);
+        var self = getContext().getSelf();
+        listCallers.clear();
+        listing = true;
+        listings.listLeases(clock == null ? null : clock.all(), outcome -> {
+            try {
+                callers.forEach(caller -> caller.done(outcome));
+            } finally {
+                self.tell(Listed.INSTANCE);
+            }
+        });
+    }
+
+    // ---- helpers
+
+    private long now() {
+        return (time.nanoTime() - originNanos) / 1_000_000;
+    }
+
+    private static void refuse(Question request, Refusal refusal) {
+        request.reply().done(Outcome.refused(refusal));
+    }
+}

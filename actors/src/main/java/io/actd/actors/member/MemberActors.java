@@ -1,0 +1,235 @@
+package io.actd.actors.member;
+
+import io.actd.actors.applier.PendingReplies;
+import io.actd.actors.applier.Readers;
+import io.actd.actors.applier.StoreKeeper;
+import io.actd.actors.corruption.CorruptionWatch;
+import io.actd.actors.api.RaftStatus;
+import io.actd.persistence.environment.Memory.Holder;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.lease.LessorSettings;
+import io.actd.actors.wal.LogReader;
+import io.actd.actors.peer.PeerIdentity;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.RaftConfig;
+import io.actd.actors.role.NodeParts;
+import io.actd.actors.role.RaftNode;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.actors.snapshot.SnapshotSettings;
+import io.actd.actors.snapshot.SnapshotSource;
+import io.actd.actors.supervision.Supervised;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchSettings;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Creates the actors of one member, which are the guardian's children, and connects them.
+ *
+ * <p>None of them may end while the member goes on, so the guardian watches them all. Actors that find their data in the
+ * applied state are restarted after an exception. A broken invariant or any other {@link Error} ends them, too.
+ */
+final class MemberActors {
+    private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
+
+    /** Peers that may be behind at the same time before the messages to them exceed their memory limit. */
+    private static final int PEERS_AT_ONCE = 4;
+
+    /** Tells the guardian about changes. Called on any thread; must not block. */
+    interface Listener {
+        void onStatus(RaftStatus status);
+
+        /** This member has published its name and client URLs to the cluster. */
+        void onPublished();
+
+        /** This member has applied its own removal. */
+        void onRemoved();
+    }
+
+    private final ActorContext<?> context;
+    private final MemberConfig config;
+    private final MemberParts parts;
+    private final MemberFiles files;
+    private final MemberDoor door;
+    private final PendingReplies pending;
+    private final PeerIdentity identity;
+    private final PeerTransport peers;
+    private final Roster roster;
+    private final ActorRef<WatchHub.Command> watchHub;
+    private final ActorRef<Forwarder.Command> forwarder;
+    private final ActorRef<Lessor.Command> lessor;
+    private final ActorRef<StoreKeeper.Command> keeper;
+    private final ActorRef<SnapshotReceiver.Command> receiver;
+    private final ActorRef<LogReader.Read> logReader;
+    private final ActorRef<Publisher.Command> publisher;
+    private final ActorRef<CorruptionWatch.Command> corruptionWatch;
+
+    /** Starts all actors; afterwards the door can be used. */
+    MemberActors(
+            ActorContext<?> context,
+            MemberConfig config,
+            MemberParts parts,
+            MemberFiles files,
+            MemberDoor door,
+            PendingReplies pending,
+            Listener listener) {
+        this.context = context;
+        this.config = config;
+        this.parts = parts;
+        this.files = files;
+        this.door = door;
+        this.pending = pending;
+        this.identity =
+                new PeerIdentity(files.disk().history().id(), config.self().getID());
+        var environment = parts.environment();
+        var metrics = parts.metrics();
+        var versions = new PeerVersions();
+        var routes = new PeerRoutes(door.connections(), versions);
+        this.peers = parts.network().open(context, identity, routes);
+        this.roster = new Roster(config, files.state().members(), peers, door.connections(), listener::onRemoved);
+        this.watchHub = restarted(WatchHub.create(door, watching(), metrics), "watch-hub");
+        this.lessor = restarted(Lessor.create(door, door, leasing(), environment.clock(), metrics), "lessor");
+        this.forwarder = restarted(Forwarder.create(door, lessor, peers, config, environment.clock()), "forwarder");
+        restarted(AutoCompactor.create(door, config, environment), "auto-compactor");
+        this.keeper = vital(storeKeeper(), "store-keeper", StoreKeeper.dispatcher());
+        this.receiver = vital(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
+        this.logReader = vital(LogReader.create(files.wal()), "log-reader", LogReader.dispatcher());
+        var raftNode = vital(RaftNode.create(nodeParts(listener)), "raft-node", Props.empty());
+        door.attach(new MemberDoor.Rooms(raftNode, watchHub, lessor, keeper, forwarder));
+        this.corruptionWatch = context.spawn(
+                Supervised.restarted(corruptionWatch(raftNode), environment.failpoints()),
+                "corruption-watch",
+                CorruptionWatch.dispatcher());
+        routes.attach(new PeerRoutes.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
+        var spaceWatch = SpaceWatch.create(door, config, environment.disk());
+        context.spawn(
+                Supervised.on(spaceWatch, environment.failpoints(), SpaceWatch.ON_FAILURE),
+                "space-watch",
+                StoreKeeper.dispatcher());
+        this.publisher = restarted(Publisher.create(door, versions, config, listener::onPublished), "publisher");
+        for (var child : context.getChildren()) context.watch(child); // the network's actors, too
+    }
+
+    private WatchSettings watching() {
+        return WatchSettings.of(
+                config.watchProgressInterval(),
+                config.maxRequestBytes(),
+                parts.environment().memory());
+    }
+
+    private LessorSettings leasing() {
+        return LessorSettings.of(config.electionTimeout(), config.leaseCheckpoints(), config.requestTimeout());
+    }
+
+    private <T> ActorRef<T> restarted(Behavior<T> behavior, String name) {
+        return context.spawn(Supervised.restarted(behavior, parts.environment().failpoints()), name);
+    }
+
+    private <T> ActorRef<T> vital(Behavior<T> behavior, String name, Props props) {
+        return context.spawn(Supervised.vital(behavior, parts.environment().failpoints()), name, props);
+    }
+
+    private Behavior<StoreKeeper.Command> storeKeeper() {
+        var pace = new StoreKeeper.Pace(config.compactionBatchRows(), config.compactionPause());
+        var stores = new StoreKeeper.Files(files.state(), files.stores(), files.storeName());
+        return StoreKeeper.create(stores, pace, parts.environment().clock(), parts.metrics());
+    }
+
+    private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
+        return SnapshotReceiver.create(new SnapshotReceiver.Parts(
+                identity,
+                peers,
+                files.state(),
+                files.stores(),
+                parts.environment(),
+                SNAPSHOTS,
+                parts.metrics().snapshots()));
+    }
+
+    private Behavior<CorruptionWatch.Command> corruptionWatch(ActorRef<RaftNode.Command> raftNode) {
+        return CorruptionWatch.create(new CorruptionWatch.Parts(
+                door, door, door, peers, raftNode, receiver, parts.environment().clock(), config.corruptionChecks()));
+    }
+
+    private NodeParts nodeParts(Listener listener) {
+        var state = files.state();
+        return new NodeParts(
+                raftConfig(),
+                parts.environment(),
+                state,
+                pending,
+                new Readers(context.getSystem().executionContext()),
+                peers,
+                door.connections(),
+                ServerVersion.parse(config.serverVersion()),
+                watchHub,
+                lessor,
+                keeper,
+                receiver,
+                logReader,
+                new SnapshotSource(
+                        state,
+                        identity,
+                        peers,
+                        parts.environment().clock(),
+                        SNAPSHOTS,
+                        parts.metrics().snapshots()),
+                listener::onStatus,
+                roster,
+                config.heartbeat(),
+                config.headStart(),
+                config.requestTimeout(),
+                config.snapshotCount(),
+                config.catchupEntries(),
+                parts.metrics());
+    }
+
+    private RaftConfig raftConfig() {
+        var defaults = RaftConfig.of(identity.memberId());
+        var memory = parts.environment().memory();
+        long proposals = memory.of(Holder.PROPOSALS).limitBytes();
+        return new RaftConfig(
+                identity.memberId(),
+                Math.toIntExact(
+                        config.electionTimeout().toMillis() / config.heartbeat().toMillis()),
+                1,
+                config.preVote(),
+                defaults.checkQuorum(),
+                defaults.maxInflightMessages(),
+                Math.min(defaults.maxInflightBytes(), memory.of(Holder.PEERS).limitBytes() / PEERS_AT_ONCE),
+                defaults.maxMessageBytes(),
+                proposals,
+                memory.of(Holder.LOG).limitBytes() + memory.of(Holder.STORE).limitBytes() + proposals);
+    }
+
+    /** Tells the other members that this one stops; nothing may be sent after it. */
+    void sayGoodbye() {
+        for (var other : files.state().members().all()) {
+            if (other.getID() != identity.memberId()) {
+                peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID()));
+            }
+        }
+    }
+
+    /** This member's peer URLs in the last membership that had it. */
+    List<String> ownPeerUrls() {
+        return roster.ownPeerUrls();
+    }
+
+    /** Compares the store with those of the other members; see {@link CorruptionWatch.CheckBeforeServing}. */
+    void checkStore(Consumer<Boolean> whenDone) {
+        corruptionWatch.tell(new CorruptionWatch.CheckBeforeServing(whenDone));
+    }
+
+    /** Tells the actors that need a leader that another member leads, or none. */
+    void leaderChanged() {
+        forwarder.tell(Forwarder.LeaderChanged.INSTANCE);
+        publisher.tell(Publisher.LeaderChanged.INSTANCE);
+    }
+}

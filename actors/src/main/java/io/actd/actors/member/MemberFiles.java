@@ -1,0 +1,98 @@
+package io.actd.actors.member;
+
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Engine;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.History;
+import io.actd.raft.invariant.Invariant;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.MemoryLost;
+import io.actd.persistence.state.Headers;
+import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * The open files of a member.
+ *
+ * @param disk identity of its disk
+ * @param wal the log, recovered
+ * @param state the applied state
+ * @param stores directories of its store and of received ones
+ * @param storeName the directory of the store in use
+ */
+record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirectories stores, String storeName) {
+    /**
+     * Opens the files, or creates them for a new member; blocking I/O. If it fails, it closes what it has opened: this process may
+     * try again, and log and store are locked while they are open.
+     */
+    static MemberFiles open(
+            MemberConfig config, Environment environment, Engine engine, WalOptions options, Headers headers) {
+        var disk = environment.disk();
+        var snapDir = config.dataDir().resolve("member").resolve("snap");
+        try {
+            disk.createDirectories(snapDir);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + snapDir, e);
+        }
+        boolean restart = Wal.exists(disk, config.walDir());
+        var identity = DiskIdentity.of(environment, config.walDir());
+        var wal = restart
+                ? Wal.open(environment, config.walDir(), options)
+                : Bootstrap.createLog(config, environment, options);
+        Backend backend = null;
+        try {
+            if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
+            var stores = new StoreDirectories(engine, environment, snapDir);
+            var store = stores.openFor(wal.recovered());
+            backend = store.engine();
+            var state =
+                    load(config, environment, backend, headers, wal.recovered().lastIndex());
+            long mark = wal.recovered().mark().index();
+            Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
+            if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
+                // New history first: if the process ends here, the other members are ignored and the next start
+                // continues.
+                var alone = History.forced(
+                        environment.random().nextLong(), environment.clock().epochMillis());
+                identity = identity.begin(alone, environment, config.walDir());
+                ForcedCluster.of(config.self().getID(), wal.recovered(), state).write(wal);
+                wal.close();
+                wal = Wal.open(environment, config.walDir(), options);
+            }
+            return new MemberFiles(identity, wal, state, stores, store.name());
+        } catch (RuntimeException | LinkageError failure) {
+            try (var openLog = wal;
+                    var openStore = backend) {
+                throw failure;
+            }
+        }
+    }
+
+    private static StateMachine load(
+            MemberConfig config, Environment environment, Backend store, Headers headers, long lastIndex) {
+        var options = new StateMachine.Options(
+                config.self().getID(),
+                config.clusterId(),
+                config.quotaBytes(),
+                config.minLeaseTtlSeconds(),
+                config.reconfiguration().maxLearners(),
+                ServerVersion.parse(config.serverVersion()));
+        var state =
+                StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
+        if (lastIndex >= state.appliedIndex()) return state;
+        throw new MemoryLost("the log in " + config.walDir() + " ends at entry " + lastIndex
+                + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
+    }
+
+    /** Flushes the applied state, then closes store and log; blocking I/O. */
+    void close() {
+        state.close();
+        wal.close();
+    }
+}

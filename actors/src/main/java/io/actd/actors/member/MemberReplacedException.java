@@ -1,0 +1,12 @@
+package io.actd.actors.member;
+
+import io.actd.raft.MemoryLost;
+
+/** The cluster took this member's disk for lost and gave its place to another disk. */
+public final class MemberReplacedException extends MemoryLost {
+    private static final long serialVersionUID = 1L;
+
+    public MemberReplacedException() {
+        super("another disk has taken the place of this one in the cluster");
+    }
+}

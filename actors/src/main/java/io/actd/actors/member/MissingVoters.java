@@ -1,0 +1,24 @@
+package io.actd.actors.member;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the voters that a member without a leader waits for. */
+public final class MissingVoters {
+    private MissingVoters() {}
+
+    /** Name and peer URLs of each voter that is not connected, if the others are too few to elect a leader; else nothing. */
+    public static List<String> of(MemberApi member) {
+        var membership = member.state().membership();
+        var missing = new ArrayList<String>();
+        for (long voter : membership.voters()) {
+            if (voter == member.memberId() || member.connections().isConnected(voter)) continue;
+            var its = member.state().members().find(voter);
+            if (its == null) continue;
+            var name = its.getName().isEmpty() ? Long.toHexString(voter) : its.getName();
+            missing.add(name + "=" + String.join(",", its.getPeerURLsList()));
+        }
+        boolean enough = membership.voters().size() - missing.size() >= membership.quorum();
+        return enough ? List.of() : missing;
+    }
+}

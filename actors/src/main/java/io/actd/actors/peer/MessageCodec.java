@@ -1,0 +1,285 @@
+package io.actd.actors.peer;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.raft.invariant.Invariant;
+import io.actd.actors.peer.PeerMessage.LeaderQuestion;
+import io.actd.actors.peer.PeerMessage.LeaderQuestionKind;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.peer.PeerProto;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.raft.Entry;
+import io.actd.raft.EntryId;
+import io.actd.raft.Membership;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
+import io.actd.raft.SnapshotMark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Converts between {@link PeerMessage} and the {@link Envelope} of {@code peer.proto}. */
+final class MessageCodec {
+    private static final PeerProto.Empty EMPTY = PeerProto.Empty.getDefaultInstance();
+
+    private MessageCodec() {}
+
+    /** The result shares the message's payloads. */
+    static Envelope encode(PeerMessage message) {
+        var out = Envelope.newBuilder();
+        switch (message) {
+            case PeerMessage.Raft raft -> encode(raft.message(), out);
+            case PeerMessage.Repeated m -> out.setTerm(m.proposal().term()).setRepeatedProposal(encode(m.proposal()));
+            case PeerMessage.Refused m ->
+                out.setTerm(m.term())
+                        .setProposalsRejected(
+                                PeerProto.ProposalsRejected.newBuilder().addAllRequestIds(m.requestIds()));
+            case PeerMessage.SnapshotChunk m ->
+                out.setSnapshotChunk(PeerProto.SnapshotChunk.newBuilder()
+                        .setTransferId(m.transferId())
+                        .setMetadata(encode(m.mark()))
+                        .setSeq(m.seq())
+                        .setLast(m.last())
+                        .setData(m.bytes()));
+            case PeerMessage.SnapshotAck m ->
+                out.setSnapshotAck(PeerProto.SnapshotAck.newBuilder()
+                        .setTransferId(m.transferId())
+                        .setNextSeq(m.nextSeq())
+                        .setComplete(m.complete())
+                        .setError(m.failure()));
+            case LeaderQuestion m -> out.setLeaderRequest(encode(m));
+            case PeerMessage.LeaderAnswer m -> {
+                var response =
+                        out.getLeaderResponseBuilder().setId(m.questionId()).setResponse(m.response());
+                if (m.refusal() != null) response.setError(m.refusal().number());
+            }
+            case PeerMessage.Alive m -> {
+                var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
+                if (m.version() != null) alive.setVersion(m.version().toString());
+            }
+            case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
+            case PeerMessage.HashWanted m ->
+                out.setHashRequest(PeerProto.HashRequest.newBuilder()
+                        .setRevision(m.revision())
+                        .setCompactedRevision(m.compactedRevision())
+                        .setUrgent(m.soon()));
+            case PeerMessage.StoreHash m -> {
+                var response = out.getHashResponseBuilder()
+                        .setRevision(m.revision())
+                        .setCompactedRevision(m.compactedRevision());
+                if (m.known()) response.setHash(m.hash());
+            }
+            case PeerMessage.StoreDiffers m ->
+                out.setHashMismatch(PeerProto.HashMismatch.newBuilder().setRevision(m.revision()));
+            case PeerMessage.StoreWanted m -> out.setSnapshotRequest(EMPTY);
+        }
+        return out.build();
+    }
+
+    private static void encode(Message message, Envelope.Builder out) {
+        out.setTerm(message.term());
+        switch (message) {
+            case Message.RequestVote m ->
+                out.setRequestVote(PeerProto.RequestVote.newBuilder()
+                        .setLast(encode(m.last()))
+                        .setPreVote(m.preVote())
+                        .setLeadershipTransfer(m.leadershipTransfer()));
+            case Message.RequestVoteReply m ->
+                out.setRequestVoteReply(PeerProto.RequestVoteReply.newBuilder()
+                        .setPreVote(m.preVote())
+                        .setGranted(m.granted()));
+            case Message.AppendEntries m -> out.setAppendEntries(encode(m));
+            case Message.AppendEntriesReply m ->
+                out.setAppendEntriesReply(PeerProto.AppendEntriesReply.newBuilder()
+                        .setMatchIndex(m.matchIndex())
+                        .setRejected(m.rejected())
+                        .setHint(encode(m.hint())));
+            case Message.Heartbeat m ->
+                out.setHeartbeat(PeerProto.Heartbeat.newBuilder()
+                        .setCommitIndex(m.commitIndex())
+                        .setReadRound(m.readRound()));
+            case Message.HeartbeatReply m ->
+                out.setHeartbeatReply(PeerProto.Heartbeat.newBuilder().setReadRound(m.readRound()));
+            case Message.InstallSnapshot m -> out.setInstallSnapshot(encode(m.mark()));
+            case Message.TimeoutNow m -> out.setTimeoutNow(EMPTY);
+            case Message.ForwardedProposal m -> out.setForwardedProposal(encode(m));
+            case Message.ReadIndexRequest m ->
+                out.setReadIndexRequest(PeerProto.ReadIndex.newBuilder().setReadId(m.readId()));
+            case Message.ReadIndexReply m ->
+                out.setReadIndexReply(
+                        PeerProto.ReadIndex.newBuilder().setReadId(m.readId()).setReadIndex(m.readIndex()));
+        }
+    }
+
+    private static PeerProto.AppendEntries.Builder encode(Message.AppendEntries append) {
+        var out = PeerProto.AppendEntries.newBuilder()
+                .setPrevious(encode(append.previous()))
+                .setLeaderCommit(append.leaderCommit());
+        long index = append.previous().index();
+        for (var entry : append.entries()) {
+            Invariant.check(entry.index() == ++index, "append-follows-previous", entry.index(), index);
+            out.addEntries(PeerProto.AppendEntries.Entry.newBuilder()
+                    .setTerm(entry.term())
+                    .setConfChange(entry.type() == Entry.Type.CONF_CHANGE)
+                    .setPayload(UnsafeByteOperations.unsafeWrap(entry.payload().bytes())));
+        }
+        return out;
+    }
+
+    private static PeerProto.Proposal.Builder encode(Message.ForwardedProposal proposal) {
+        var out = PeerProto.Proposal.newBuilder().setConfChange(proposal.type() == Entry.Type.CONF_CHANGE);
+        for (var payload : proposal.payloads()) out.addPayloads(UnsafeByteOperations.unsafeWrap(payload.bytes()));
+        return out;
+    }
+
+    private static PeerProto.LeaderRequest.Builder encode(LeaderQuestion question) {
+        var out = PeerProto.LeaderRequest.newBuilder().setId(question.questionId());
+        return switch (question.kind()) {
+            case KEEP_ALIVE -> out.setLeaseKeepAlive(question.request());
+            case TIME_TO_LIVE -> out.setLeaseTimeToLive(question.request());
+            case PROMOTE -> out.setMemberPromote(question.request());
+        };
+    }
+
+    private static PeerProto.EntryId.Builder encode(EntryId id) {
+        return PeerProto.EntryId.newBuilder().setTerm(id.term()).setIndex(id.index());
+    }
+
+    private static PeerProto.SnapshotMetadata.Builder encode(SnapshotMark mark) {
+        return PeerProto.SnapshotMetadata.newBuilder()
+                .setIndex(mark.index())
+                .setTerm(mark.term())
+                .addAllVoters(mark.membership().voters())
+                .addAllLearners(mark.membership().learners());
+    }
+
+    /** @throws IllegalArgumentException if the message is invalid, or of a kind that this version does not know */
+    static PeerMessage decode(Envelope in, long from, long to) {
+        long term = in.getTerm();
+        return switch (in.getBodyCase()) {
+            case REQUEST_VOTE -> {
+                var m = in.getRequestVote();
+                yield raft(new Message.RequestVote(
+                        from, to, term, decode(m.getLast()), m.getPreVote(), m.getLeadershipTransfer()));
+            }
+            case REQUEST_VOTE_REPLY -> {
+                var m = in.getRequestVoteReply();
+                yield raft(new Message.RequestVoteReply(from, to, term, m.getPreVote(), m.getGranted()));
+            }
+            case APPEND_ENTRIES -> raft(decode(in.getAppendEntries(), from, to, term));
+            case APPEND_ENTRIES_REPLY -> {
+                var m = in.getAppendEntriesReply();
+                yield raft(new Message.AppendEntriesReply(
+                        from, to, term, m.getMatchIndex(), m.getRejected(), decode(m.getHint())));
+            }
+            case HEARTBEAT -> {
+                var m = in.getHeartbeat();
+                yield raft(new Message.Heartbeat(from, to, term, m.getCommitIndex(), m.getReadRound()));
+            }
+            case HEARTBEAT_REPLY ->
+                raft(new Message.HeartbeatReply(
+                        from, to, term, in.getHeartbeatReply().getReadRound()));
+            case INSTALL_SNAPSHOT -> raft(new Message.InstallSnapshot(from, to, term, decode(in.getInstallSnapshot())));
+            case TIMEOUT_NOW -> raft(new Message.TimeoutNow(from, to, term));
+            case FORWARDED_PROPOSAL -> raft(decode(in.getForwardedProposal(), from, to, term));
+            case READ_INDEX_REQUEST ->
+                raft(new Message.ReadIndexRequest(
+                        from, to, term, in.getReadIndexRequest().getReadId()));
+            case READ_INDEX_REPLY -> {
+                var m = in.getReadIndexReply();
+                yield raft(new Message.ReadIndexReply(from, to, term, m.getReadId(), m.getReadIndex()));
+            }
+            case REPEATED_PROPOSAL -> new PeerMessage.Repeated(decode(in.getRepeatedProposal(), from, to, term));
+            case PROPOSALS_REJECTED ->
+                new PeerMessage.Refused(
+                        from, to, term, in.getProposalsRejected().getRequestIdsList());
+            case SNAPSHOT_CHUNK -> {
+                var m = in.getSnapshotChunk();
+                yield new PeerMessage.SnapshotChunk(
+                        from, to, m.getTransferId(), decode(m.getMetadata()), m.getSeq(), m.getLast(), m.getData());
+            }
+            case SNAPSHOT_ACK -> {
+                var m = in.getSnapshotAck();
+                yield new PeerMessage.SnapshotAck(
+                        from, to, m.getTransferId(), m.getNextSeq(), m.getComplete(), m.getError());
+            }
+            case LEADER_REQUEST -> decode(in.getLeaderRequest(), from, to);
+            case LEADER_RESPONSE -> {
+                var m = in.getLeaderResponse();
+                yield new PeerMessage.LeaderAnswer(
+                        from, to, m.getId(), m.getResponse(), m.hasError() ? Refusal.of(m.getError()) : null);
+            }
+            case ALIVE -> {
+                var m = in.getAlive();
+                var version = m.getVersion().isEmpty() ? null : ServerVersion.parse(m.getVersion());
+                yield new PeerMessage.Alive(from, to, version, m.getPeerUrlsList());
+            }
+            case LEAVING -> new PeerMessage.Leaving(from, to);
+            case HASH_REQUEST -> {
+                var m = in.getHashRequest();
+                yield new PeerMessage.HashWanted(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
+            }
+            case HASH_RESPONSE -> {
+                var m = in.getHashResponse();
+                yield new PeerMessage.StoreHash(
+                        from, to, m.getRevision(), m.getCompactedRevision(), m.hasHash(), m.getHash());
+            }
+            case HASH_MISMATCH ->
+                new PeerMessage.StoreDiffers(from, to, in.getHashMismatch().getRevision());
+            case SNAPSHOT_REQUEST -> new PeerMessage.StoreWanted(from, to);
+            case BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
+        };
+    }
+
+    private static PeerMessage raft(Message message) {
+        return new PeerMessage.Raft(message);
+    }
+
+    private static Message decode(PeerProto.AppendEntries in, long from, long to, long term) {
+        var entries = new ArrayList<Entry>(in.getEntriesCount());
+        long index = in.getPrevious().getIndex();
+        for (var entry : in.getEntriesList()) {
+            // Entry checks the same as an invariant, which would crash the process.
+            if (entry.getTerm() <= 0 || ++index <= 0) throw new IllegalArgumentException("invalid entry ID");
+            entries.add(new Entry(entry.getTerm(), index, type(entry.getConfChange()), payload(entry.getPayload())));
+        }
+        return new Message.AppendEntries(
+                from, to, term, decode(in.getPrevious()), List.copyOf(entries), in.getLeaderCommit());
+    }
+
+    private static Message.ForwardedProposal decode(PeerProto.Proposal in, long from, long to, long term) {
+        if (in.getPayloadsCount() == 0) throw new IllegalArgumentException("empty proposal");
+        var payloads = in.getPayloadsList().stream().map(MessageCodec::payload).toList();
+        return new Message.ForwardedProposal(from, to, term, type(in.getConfChange()), payloads);
+    }
+
+    private static LeaderQuestion decode(PeerProto.LeaderRequest in, long from, long to) {
+        return switch (in.getRequestCase()) {
+            case LEASE_KEEP_ALIVE ->
+                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.KEEP_ALIVE, in.getLeaseKeepAlive());
+            case LEASE_TIME_TO_LIVE ->
+                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.TIME_TO_LIVE, in.getLeaseTimeToLive());
+            case MEMBER_PROMOTE ->
+                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.PROMOTE, in.getMemberPromote());
+            case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
+        };
+    }
+
+    private static EntryId decode(PeerProto.EntryId id) {
+        return new EntryId(id.getTerm(), id.getIndex());
+    }
+
+    private static SnapshotMark decode(PeerProto.SnapshotMetadata in) {
+        var membership = Membership.of(Set.copyOf(in.getVotersList()), Set.copyOf(in.getLearnersList()));
+        return new SnapshotMark(in.getIndex(), in.getTerm(), membership);
+    }
+
+    private static Entry.Type type(boolean confChange) {
+        return confChange ? Entry.Type.CONF_CHANGE : Entry.Type.NORMAL;
+    }
+
+    private static Payload payload(ByteString bytes) {
+        return bytes.isEmpty() ? Payload.EMPTY : Payload.of(bytes.toByteArray());
+    }
+}

@@ -1,0 +1,271 @@
+package io.actd.actors.peer;
+
+import io.actd.protocol.peer.PeerProto.ChannelType;
+import io.actd.protocol.peer.PeerProto.Hello;
+import io.actd.raft.Message;
+import io.actd.raft.Payload;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends this member's messages to one other member, on a {@link StreamChannel} and a {@link PipelineChannel} (ADR 15).
+ *
+ * <p>It keeps dialing the peer's URLs in turn, and also uses the connections that the peer dials. So two members can talk as long as one
+ * of them can reach the other. All connections must lead to the same process; the process at the peer's URLs has precedence.
+ *
+ * <p>Without a connection, messages wait until the next attempt to dial fails. Then they are reported as unsent, like those for which a
+ * channel has no room. On failure: resumed, which costs one message.
+ */
+final class Peer extends AbstractMatchingBehavior<Peer.Command> {
+    private static final Duration REDIAL_DELAY = Duration.ofMillis(200);
+    private static final long LOST_REPORT_INTERVAL_NANOS =
+            Duration.ofMillis(200).toNanos();
+    /** A process that has been silent for this long may be replaced by one that dials in with its member ID. */
+    private static final long STALE_NANOS = Connection.KEEPALIVE_INTERVAL.toNanos() * 3 / 2;
+
+    sealed interface Command extends DeadLetterSuppression {}
+
+    record Send(PeerMessage message) implements Command {}
+
+    record SetUrls(List<PeerUrl> urls) implements Command {}
+
+    /** The peer has dialed this member. */
+    record Accepted(Connection connection) implements Command {}
+
+    /** Stops the actor, and closes the connections that it dialed. Earlier messages are written first. */
+    record Stop(CompletableFuture<Void> stopped) implements Command {}
+
+    private record Dial(ChannelType type) implements Command {}
+
+    private record Dialed(Connection connection) implements Command {}
+
+    private record DialFailed(ChannelType type, String error) implements Command {}
+
+    private record Closed(Connection connection) implements Command {}
+
+    /** The actor's view of the transport. */
+    interface Connector {
+        CompletableFuture<Connection> dial(long memberId, PeerUrl url, ChannelType type);
+
+        /** The actor now sends to this process. */
+        void connected(Hello process);
+    }
+
+    /** An attempt to dial, which may have succeeded. */
+    private record Attempt(PeerUrl url, CompletableFuture<Connection> result) {
+        @Nullable
+        Connection connection() {
+            return result.isDone() && !result.isCompletedExceptionally() ? result.join() : null;
+        }
+
+        void abort(String reason) {
+            if (!result.cancel(false)) result.thenAccept(connection -> connection.close(reason));
+        }
+    }
+
+    private final long id;
+    private final PeerContext peers;
+    private final Connector connector;
+    private final PipelineChannel pipeline;
+    private final StreamChannel stream;
+    private final Map<ChannelType, Attempt> attempts = new EnumMap<>(ChannelType.class);
+    private List<PeerUrl> urls;
+    private long lostReportedNanos;
+
+    private Peer(ActorContext<Command> context, long id, List<PeerUrl> urls, PeerContext peers, Connector connector) {
+        super(context);
+        context.setLoggerName(Peer.class);
+        this.id = id;
+        this.urls = urls;
+        this.peers = peers;
+        this.connector = connector;
+        this.pipeline = new PipelineChannel(peers);
+        this.stream = new StreamChannel(
+                context.getSystem().settings().config().getInt("actd.peer.stream-queue-size"), pipeline, peers);
+        this.lostReportedNanos = peers.nanoTime() - LOST_REPORT_INTERVAL_NANOS;
+        onDial(ChannelType.STREAM);
+        onDial(ChannelType.PIPELINE);
+    }
+
+    static Behavior<Command> create(long id, List<PeerUrl> urls, PeerContext peers, Connector connector) {
+        return Behaviors.setup(context -> new Peer(context, id, urls, peers, connector));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Send(PeerMessage message) -> split(message).forEach(this::onSend);
+            case SetUrls(List<PeerUrl> changed) -> onSetUrls(changed);
+            case Accepted(Connection connection) -> onAccepted(connection);
+            case Dial(ChannelType type) -> onDial(type);
+            case Dialed(Connection connection) -> add(connection);
+            case DialFailed(ChannelType type, String error) -> onDialFailed(type, error);
+            case Closed(Connection connection) -> onClosed(connection);
+            case Stop(CompletableFuture<Void> stopped) -> {
+                onStop(stopped);
+                return Behaviors.stopped();
+            }
+        }
+        return this;
+    }
+
+    /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
+    static List<PeerMessage> split(PeerMessage message) {
+        if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
+                || PeerMessage.Repeated.isPossible(batch.payloads())) {
+            return List.of(message);
+        }
+        List<Payload> all = batch.payloads();
+        var parts = new ArrayList<PeerMessage>();
+        for (var half : List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()))) {
+            parts.addAll(split(new PeerMessage.Raft(
+                    new Message.ForwardedProposal(batch.from(), batch.to(), batch.term(), batch.type(), half))));
+        }
+        return parts;
+    }
+
+    private void onSend(PeerMessage message) {
+        var envelope = MessageCodec.encode(message);
+        var channel = message instanceof PeerMessage.SnapshotChunk ? pipeline : stream;
+        if (envelope.getSerializedSize() > FrameDecoder.MAX_MESSAGE_BYTES) {
+            dropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
+        } else if (!channel.offer(message, envelope)) {
+            unsent(message, "the sending buffer is full");
+        }
+    }
+
+    private void onSetUrls(List<PeerUrl> changed) {
+        urls = changed;
+        for (var attempt : attempts.values())
+            if (!urls.contains(attempt.url())) attempt.abort("its peer URLs have changed");
+    }
+
+    private void onAccepted(Connection connection) {
+        if (connections()
+                .anyMatch(other ->
+                        isOtherProcess(other, connection) && other.isOpen() && other.silentNanos() < STALE_NANOS)) {
+            connection.close("another process is connected with this member ID");
+            return;
+        }
+        var attempt = attempts.get(connection.type);
+        for (var older : channel(connection.type).connections()) {
+            if (attempt == null || older != attempt.connection()) older.close("the peer has dialed again");
+        }
+        connection.accept();
+        add(connection);
+    }
+
+    private void onDial(ChannelType type) {
+        if (urls.isEmpty()) {
+            onDialFailed(type, "it has no valid peer URL");
+            return;
+        }
+        var last = attempts.get(type);
+        var url = urls.get(last == null ? 0 : (urls.indexOf(last.url()) + 1) % urls.size());
+        var result = connector.dial(id, url, type);
+        attempts.put(type, new Attempt(url, result));
+        getContext()
+                .pipeToSelf(
+                        result,
+                        (connection, error) -> error == null
+                                ? new Dialed(connection)
+                                : new DialFailed(type, url + ": " + PeerIo.describe(error)));
+    }
+
+    private void onDialFailed(ChannelType type, String error) {
+        redial(type);
+        if (type == ChannelType.STREAM) stream.failed();
+        channel(type).flush();
+        channel(type).drain(message -> unsent(message, error));
+    }
+
+    private void add(Connection connection) {
+        var channel = channel(connection.type);
+        connections().filter(other -> isOtherProcess(other, connection)).forEach(other -> {
+            other.close("another process has connected with this member ID");
+            remove(other);
+        });
+        if (channel == stream && stream.connections().isEmpty()) {
+            getContext()
+                    .getLog()
+                    .atInfo()
+                    .addKeyValue("remote-peer-id", Long.toHexString(id))
+                    .log("established TCP streaming connection with remote peer");
+            connector.connected(connection.remote);
+        }
+        channel.add(connection);
+        var self = getContext().getSelf();
+        connection.onClosed(() -> self.tell(new Closed(connection)));
+        stream.flush();
+        pipeline.flush();
+    }
+
+    private void onClosed(Connection connection) {
+        remove(connection);
+        var attempt = attempts.get(connection.type);
+        if (attempt != null && attempt.connection() == connection) redial(connection.type);
+    }
+
+    private void remove(Connection connection) {
+        if (!channel(connection.type).remove(connection)) return;
+        peers.listener().lost(id);
+        if (connection.type != ChannelType.STREAM) return;
+        stream.failed();
+        if (!stream.connections().isEmpty()) return;
+        getContext()
+                .getLog()
+                .atWarn()
+                .addKeyValue("remote-peer-id", Long.toHexString(id))
+                .addKeyValue("error", connection.error())
+                .log("lost TCP streaming connection with remote peer");
+    }
+
+    private void redial(ChannelType type) {
+        getContext().scheduleOnce(REDIAL_DELAY, getContext().getSelf(), new Dial(type));
+    }
+
+    private void onStop(CompletableFuture<Void> stopped) {
+        stream.drain(peers.listener()::unsent);
+        pipeline.drain(peers.listener()::unsent);
+        attempts.values().forEach(attempt -> attempt.abort("stopped"));
+        stopped.complete(null);
+    }
+
+    private void unsent(PeerMessage message, String reason) {
+        dropped(reason);
+        peers.listener().unsent(message);
+        long now = peers.nanoTime();
+        if (now - lostReportedNanos < LOST_REPORT_INTERVAL_NANOS) return;
+        lostReportedNanos = now;
+        peers.listener().lost(id);
+    }
+
+    private void dropped(String reason) {
+        peers.metrics().sendFailed(id);
+        var member = Long.toHexString(id);
+        peers.log().warn("to " + member, "dropped a message to member " + member + ": " + reason);
+    }
+
+    private PeerChannel channel(ChannelType type) {
+        return type == ChannelType.STREAM ? stream : pipeline;
+    }
+
+    private Stream<Connection> connections() {
+        return Stream.concat(stream.connections().stream(), pipeline.connections().stream());
+    }
+
+    private static boolean isOtherProcess(Connection one, Connection other) {
+        return one.remote.getIncarnation() != other.remote.getIncarnation();
+    }
+}

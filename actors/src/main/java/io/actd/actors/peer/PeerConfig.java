@@ -1,0 +1,81 @@
+package io.actd.actors.peer;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The Pekko settings of a member's actor system, to put before all others. Those that do not depend on addresses are in
+ * {@code peer.conf}. All members' systems must have the same name.
+ */
+public final class PeerConfig {
+    private static final String ARTERY = "pekko.remote.artery.";
+    private static final String ARTERY_URL = "actd.peer.artery-url";
+
+    private PeerConfig() {}
+
+    /**
+     * Settings with Pekko Cluster.
+     *
+     * @param bind a free port on loopback, to which the peer port relays Artery's connections
+     * @param urls peer URLs that lead to this process. The first that Pekko accepts becomes the address of the actor system; if it is
+     *     https, the system needs an {@code SSLEngineProviderSetup}. Without one, the member forms a Pekko cluster of its own
+     * @param onlyTls whether the peer port requires TLS; then Artery's port does, too
+     */
+    public static Config of(InetSocketAddress bind, List<String> urls, boolean onlyTls) {
+        var loopback = new PeerUrl(onlyTls, bind.getAddress().getHostAddress(), bind.getPort());
+        var url = PeerUrl.forArtery(urls.stream()
+                .filter(text -> !onlyTls || text.startsWith("https:"))
+                .toList());
+        var canonical = url.orElse(loopback);
+        var addresses = Map.of(
+                ARTERY_URL,
+                url.map(PeerUrl::toString).orElse(""),
+                ARTERY + "transport",
+                canonical.tls() ? "tls-tcp" : "tcp",
+                ARTERY + "bind.hostname",
+                loopback.uriHost(),
+                ARTERY + "bind.port",
+                loopback.port(),
+                ARTERY + "canonical.hostname",
+                canonical.uriHost(),
+                ARTERY + "canonical.port",
+                canonical.port());
+        return ConfigFactory.parseMap(addresses, "peer URLs").withFallback(defaults());
+    }
+
+    /** Settings without Artery and Pekko Cluster. Raft needs neither. */
+    public static Config withoutCluster() {
+        var local = Map.ofEntries(
+                Map.entry(ARTERY_URL, ""),
+                Map.entry("pekko.actor.provider", "local"),
+                Map.entry("pekko.extensions", List.of()),
+                Map.entry("pekko.management.http.routes.cluster-management", ""));
+        return ConfigFactory.parseMap(local).withFallback(defaults());
+    }
+
+    private static Config defaults() {
+        return ConfigFactory.parseResources(
+                PeerConfig.class, "peer.conf", ConfigParseOptions.defaults().setAllowMissing(false));
+    }
+
+    static boolean hasCluster(Config config) {
+        return config.getString("pekko.actor.provider").equals("cluster");
+    }
+
+    /** Empty if the other members cannot reach this actor system. */
+    static String arteryUrl(Config config) {
+        return config.getString(ARTERY_URL);
+    }
+
+    static InetSocketAddress arteryBindAddress(Config config) {
+        return new InetSocketAddress(config.getString(ARTERY + "bind.hostname"), config.getInt(ARTERY + "bind.port"));
+    }
+
+    static boolean arteryHasTls(Config config) {
+        return config.getString(ARTERY + "transport").equals("tls-tcp");
+    }
+}

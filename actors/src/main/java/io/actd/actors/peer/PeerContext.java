@@ -1,0 +1,21 @@
+package io.actd.actors.peer;
+
+import io.actd.persistence.environment.Environment;
+import java.util.concurrent.Semaphore;
+
+/**
+ * What the peers and connections of one member share.
+ *
+ * @param inboundBytes the budget for incomplete frames; see {@link FrameDecoder}
+ */
+record PeerContext(
+        PeerIdentity self,
+        PeerListener listener,
+        PeerMetrics metrics,
+        Environment environment,
+        RateLimitedLogger log,
+        Semaphore inboundBytes) {
+    long nanoTime() {
+        return environment.clock().nanoTime();
+    }
+}

@@ -1,0 +1,89 @@
+package io.actd.actors.peer;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+
+/** The threads of the peer network. Clients' connections use none of them. */
+final class PeerIo implements AutoCloseable {
+    /** From the start of a connection to its {@code HandshakeResponse}. */
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+    private static final int MAX_ERROR_CHARS = 300;
+
+    /** Runs all peer connections, and never blocks. */
+    final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("actd-peer-io", true), NioIoHandler.newFactory());
+
+    /** Closed first, so that no connection is accepted while the event loop stops. */
+    final ChannelGroup listeners = new DefaultChannelGroup(eventLoop.next());
+
+    /** Computes TLS handshakes. */
+    final ExecutorService handshakes = pool("actd-peer-tls", 2, 2, new LinkedBlockingQueue<>());
+
+    /** Resolves names and waits for new connections, each on its own thread, so that a slow peer delays no other. */
+    final ExecutorService blocking = pool("actd-peer-dial", 0, Integer.MAX_VALUE, new SynchronousQueue<>());
+
+    private static ExecutorService pool(String name, int core, int max, BlockingQueue<Runnable> queue) {
+        var pool = new ThreadPoolExecutor(core, max, 10, TimeUnit.SECONDS, queue, new DefaultThreadFactory(name, true));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Blocks until the connection is open. */
+    Channel connect(SocketAddress address) throws IOException, InterruptedException {
+        if (Thread.interrupted()) throw new InterruptedException();
+        var connected = new Bootstrap()
+                .group(eventLoop)
+                .channelFactory(() -> address instanceof UnixDomainSocketAddress
+                        ? new NioDomainSocketChannel()
+                        : new NioSocketChannel())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(address)
+                .await();
+        if (!connected.isSuccess()) throw new IOException(describe(connected.cause()), connected.cause());
+        return connected.channel();
+    }
+
+    SslHandler sslHandler(SSLEngine engine) {
+        return new SslHandler(engine, handshakes);
+    }
+
+    /** The text of an error for the log; shortened, because it may quote the bytes that a stranger sent. */
+    static String describe(Throwable error) {
+        var text = error.getMessage() == null ? error.toString() : error.getMessage();
+        return text.length() <= MAX_ERROR_CHARS ? text : text.substring(0, MAX_ERROR_CHARS) + "...";
+    }
+
+    /** Closes all sockets, and returns when the ports are free. */
+    @Override
+    public void close() {
+        if (!listeners.isEmpty()) listeners.close().awaitUninterruptibly();
+        blocking.shutdownNow();
+        eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        handshakes.shutdownNow();
+    }
+}

@@ -1,0 +1,40 @@
+package io.actd.actors.peer;
+
+import java.util.Collection;
+
+/**
+ * Sends messages to other members; {@link PeerListener} receives theirs. Messages arrive at most once, and in order per
+ * peer and channel while a connection lives. Raft tolerates every loss. Safe for any thread.
+ */
+public interface PeerTransport {
+    /**
+     * Sends without waiting. The message may be dropped, which is counted. Chunks of a snapshot use the Pipeline
+     * channel and all other messages the Stream channel, so that a snapshot does not delay a heartbeat.
+     */
+    void send(PeerMessage message);
+
+    /**
+     * Replaces the known members and their addresses. Messages to any other member are dropped. Called at start and
+     * after each applied membership change; this member itself may be among them.
+     */
+    void members(Collection<PeerAddress> members);
+
+    /**
+     * Adds a member that {@link #members} did not name, at the address it gives itself. It joined by a change that this
+     * member has not applied yet. It may be the leader by now, and this member must answer it to get the log that names
+     * it. Holds until the next call of {@link #members}.
+     */
+    void introduce(PeerAddress stranger);
+
+    /** For the only member of a cluster: drops every message. */
+    PeerTransport NOBODY = new PeerTransport() {
+        @Override
+        public void send(PeerMessage message) {}
+
+        @Override
+        public void members(Collection<PeerAddress> members) {}
+
+        @Override
+        public void introduce(PeerAddress stranger) {}
+    };
+}

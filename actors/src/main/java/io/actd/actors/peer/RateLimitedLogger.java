@@ -1,0 +1,50 @@
+package io.actd.actors.peer;
+
+import io.actd.persistence.environment.Clock;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+
+/**
+ * Logs warnings that could fill the log: for each subject at most one a minute, with the number of those left out.
+ * Remembers the last {@value #MAX_SUBJECTS} subjects. Safe for any thread.
+ */
+final class RateLimitedLogger {
+    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int MAX_SUBJECTS = 64;
+
+    private static final class Subject {
+        private long writtenNanos;
+        private long notWritten;
+    }
+
+    private final Logger log;
+    private final Clock clock;
+    private final Map<String, Subject> subjects = new LinkedHashMap<>();
+
+    RateLimitedLogger(Logger log, Clock clock) {
+        this.log = log;
+        this.clock = clock;
+    }
+
+    /** Logs the text, unless a warning about this subject was logged within the last minute. */
+    synchronized void warn(String subject, String text) {
+        long now = clock.nanoTime();
+        var known = subjects.get(subject);
+        if (known != null && now - known.writtenNanos < PAUSE_NANOS) {
+            known.notWritten++;
+            return;
+        }
+        if (known == null) {
+            known = new Subject();
+            subjects.put(subject, known);
+            if (subjects.size() > MAX_SUBJECTS)
+                subjects.remove(subjects.keySet().iterator().next());
+        }
+        if (known.notWritten == 0) log.warn(text);
+        else log.warn("{} (and {} times since the last line)", text, known.notWritten);
+        known.writtenNanos = now;
+        known.notWritten = 0;
+    }
+}

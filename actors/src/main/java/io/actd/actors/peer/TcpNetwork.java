@@ -1,0 +1,221 @@
+package io.actd.actors.peer;
+
+import io.actd.persistence.environment.Environment;
+import io.actd.protocol.join.ClusterAnswer;
+import io.actd.protocol.join.ClusterQuestion;
+import io.actd.protocol.peer.PeerProto.ChannelType;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
+import io.actd.protocol.peer.PeerProto.HandshakeResponse;
+import io.actd.protocol.peer.PeerProto.Hello;
+import io.actd.actors.supervision.Supervised;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The network between real processes, for one start of one member. The actor system must be configured by {@link PeerConfig}.
+ * Thread-safe.
+ */
+public final class TcpNetwork implements PeerNetwork, AutoCloseable {
+    /** Defined in {@code peer.conf}. */
+    private static final String SHUTDOWN_PHASE = "stop-peers";
+
+    private final PeerMetrics metrics;
+    private final Environment environment;
+    private final TlsProvider tls;
+    private final Consumer<List<String>> onOtherHistory;
+    private final RateLimitedLogger log;
+    private final long incarnation;
+    private final PeerIo io = new PeerIo();
+    private final Dialer dialer;
+    private volatile ClusterSight sight = ClusterSight.NONE;
+    /** Null until the network is {@link #open}. */
+    private volatile @Nullable TcpTransport transport;
+
+    /**
+     * @param onOtherHistory gets the peer URLs of each member that is rejected because it belongs to another history, a few times
+     *     per second; must not block
+     */
+    public TcpNetwork(
+            PeerMetrics metrics, Environment environment, TlsProvider tls, Consumer<List<String>> onOtherHistory) {
+        this.metrics = metrics;
+        this.environment = environment;
+        this.tls = tls;
+        this.onOtherHistory = onOtherHistory;
+        this.log = new RateLimitedLogger(LoggerFactory.getLogger(TcpNetwork.class), environment.clock());
+        this.incarnation = environment.random().nextLong();
+        this.dialer = new Dialer(io, tls);
+    }
+
+    /**
+     * Listens on these peer URLs until {@link #close}. Channels are rejected until the network is {@link #open}.
+     *
+     * @param directory responds to {@link #ask}; must not block
+     * @throws IOException naming the first URL that cannot be bound
+     */
+    public void listen(
+            List<String> urls,
+            ActorSystem<?> system,
+            Function<ClusterQuestion, CompletionStage<ClusterAnswer>> directory)
+            throws IOException {
+        var config = system.settings().config();
+        var relay = PeerConfig.hasCluster(config)
+                ? new ArteryRelay(
+                        io, PeerConfig.arteryBindAddress(config), PeerConfig.arteryHasTls(config) ? tls : null)
+                : null;
+        var port = new PeerPort(io, tls, relay, log, (channel, request) -> {
+            switch (request.getPurposeCase()) {
+                case OPEN_CHANNEL -> onOpenChannel(channel, request.getOpenChannel());
+                case QUESTION ->
+                    directory
+                            .apply(request.getQuestion())
+                            .thenAccept(answer -> respond(channel, response().setAnswer(answer)));
+                case PURPOSE_NOT_SET -> respond(channel, response());
+            }
+        });
+        for (var text : urls) {
+            var url = PeerUrl.parse(text).orElseThrow(() -> new IOException("not a peer URL: " + text));
+            try {
+                port.listen(url);
+            } catch (IOException e) {
+                var address = url.unix() ? "unix " + url.host() : "tcp " + url.uriHost() + ":" + url.port();
+                throw new IOException("listen " + address + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private void onOpenChannel(Channel channel, OpenChannel request) {
+        var open = transport;
+        if (open == null) {
+            respond(channel, response().setError("the member is starting"));
+            return;
+        }
+        var sender = request.getSender();
+        if (sender.getHistoryId() != open.hello().getHistoryId() && request.getType() == ChannelType.STREAM) {
+            onOtherHistory.accept(sender.getPeerUrlsList());
+        }
+        var error = check(request, open.hello());
+        if (error == null) {
+            open.accept(channel, request);
+            return;
+        }
+        // Any process can claim any ID, and each ID would cost a series of the metric and a line in the log.
+        long known = open.isPeer(sender.getMemberId()) ? sender.getMemberId() : 0;
+        metrics.receiveFailed(known);
+        var member = Long.toHexString(sender.getMemberId());
+        log.warn("handshake " + known, "rejected a connection of member " + member + ": " + error);
+        respond(channel, response().setError(error));
+    }
+
+    /** Null if the channel may be opened (faults M4). */
+    private static @Nullable String check(OpenChannel request, Hello self) {
+        var sender = request.getSender();
+        if (sender.getHistoryId() != self.getHistoryId()) {
+            return String.format(
+                    "cluster ID mismatch: member %x has the history %x, member %x has %x; start the one that is wrong with an empty data directory",
+                    sender.getMemberId(), sender.getHistoryId(), self.getMemberId(), self.getHistoryId());
+        }
+        if (request.getTo() != self.getMemberId()) {
+            return String.format("member ID mismatch: dialed %x, reached %x", request.getTo(), self.getMemberId());
+        }
+        if (sender.getMemberId() == 0 || sender.getMemberId() == self.getMemberId()) return "invalid member ID";
+        boolean known = request.getType() == ChannelType.STREAM || request.getType() == ChannelType.PIPELINE;
+        return known ? null : "unknown channel type";
+    }
+
+    private HandshakeResponse.Builder response() {
+        var open = transport;
+        return HandshakeResponse.newBuilder().setResponder(open == null ? Hello.getDefaultInstance() : open.hello());
+    }
+
+    private static void respond(Channel channel, HandshakeResponse.Builder response) {
+        if (channel.isOpen()) channel.writeAndFlush(response.build()).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /**
+     * Asks the process at that URL about its cluster. Fails if it cannot be reached, or does not respond within the timeout.
+     *
+     * @param onConnected runs on any thread when the socket is open
+     */
+    public CompletableFuture<ClusterAnswer> ask(
+            String url, ClusterQuestion question, Duration timeout, Runnable onConnected) {
+        var request = HandshakeRequest.newBuilder().setQuestion(question).build();
+        return request(url, request, timeout, onConnected).thenApply(HandshakeResponse::getAnswer);
+    }
+
+    /** Whether another process runs at that URL with this member's ID. Fails like {@link #ask}. */
+    public CompletableFuture<Boolean> hasDuplicateAt(String url, Duration timeout) {
+        return request(url, HandshakeRequest.getDefaultInstance(), timeout, () -> {})
+                .thenApply(response -> {
+                    var other = response.getResponder();
+                    var self = response().getResponder();
+                    return other.getMemberId() != 0
+                            && other.getMemberId() == self.getMemberId()
+                            && other.getHistoryId() == self.getHistoryId()
+                            && other.getIncarnation() != incarnation;
+                });
+    }
+
+    private CompletableFuture<HandshakeResponse> request(
+            String url, HandshakeRequest request, Duration timeout, Runnable onConnected) {
+        var parsed = PeerUrl.parse(url);
+        if (parsed.isEmpty()) return CompletableFuture.failedFuture(new IOException("not a peer URL: " + url));
+        return dialer.dial(parsed.get(), request, timeout, onConnected, (channel, response) -> {
+            channel.close();
+            return response;
+        });
+    }
+
+    @Override
+    public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
+        var system = guardian.getSystem();
+        var config = system.settings().config();
+        ActorRef<ClusterView.Command> clusterView = PeerConfig.hasCluster(config)
+                ? guardian.spawn(
+                        Supervised.resumed(
+                                ClusterView.create(self.memberId(), seen -> sight = seen, listener, metrics),
+                                environment.failpoints()),
+                        "cluster-view")
+                : system.ignoreRef();
+        var hello = Hello.newBuilder()
+                .setHistoryId(self.clusterId())
+                .setMemberId(self.memberId())
+                .setIncarnation(incarnation)
+                .setArteryUrl(PeerConfig.arteryUrl(config))
+                .build();
+        // A longer message would not fit into the heap when it is decoded, logged and applied.
+        long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);
+        var context = new PeerContext(self, listener, metrics, environment, log, new Semaphore((int) inboundBytes));
+        var opened = new TcpTransport(hello, context, system, dialer, clusterView);
+        CoordinatedShutdown.get(system)
+                .addTask(SHUTDOWN_PHASE, "peers", () -> opened.stop().thenApply(stopped -> Done.getInstance()));
+        transport = opened;
+        return opened;
+    }
+
+    /** The other members as the Pekko cluster sees them now. */
+    public ClusterSight sight() {
+        return sight;
+    }
+
+    /** Closes all sockets and stops the network's threads. Call it after the actor system has terminated. Blocks. */
+    @Override
+    public void close() {
+        io.close();
+    }
+}

@@ -1,0 +1,24 @@
+package io.actd.actors.peer;
+
+import java.net.SocketAddress;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/** TLS for the peer URLs that ask for it. Thread-safe. Methods may block unless they say otherwise. */
+public interface TlsProvider {
+    /** The engine for an accepted connection. */
+    SSLEngine server() throws SSLException;
+
+    /** The engine for a connection to that host. */
+    SSLEngine client(String host, int port) throws SSLException;
+
+    /** The engine for a connection to this member's own Artery port; it does not compare host names. */
+    SSLEngine loopbackClient() throws SSLException;
+
+    /** Called after the handshake of an accepted connection; throws to reject it. */
+    void verifyClient(SSLSession session, SocketAddress remote) throws SSLException;
+
+    /** Called after the handshake with that host; throws to reject it. */
+    void verifyServer(SSLSession session, String host) throws SSLException;
+}

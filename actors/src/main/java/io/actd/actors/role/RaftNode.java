@@ -1,0 +1,167 @@
+package io.actd.actors.role;
+
+import io.actd.actors.applier.Applier;
+import io.actd.actors.applier.ReceivedStore;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.wal.WalWriter;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerMessage.SnapshotAck;
+import io.actd.raft.Event;
+import io.actd.raft.Message;
+import io.actd.actors.snapshot.Senders;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.actors.snapshot.SnapshotSender;
+import io.actd.actors.supervision.Supervised;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * Runs Raft for this member: feeds events to the pure rules and carries out their effects in order.
+ *
+ * <p>This first behaviour only waits for the log; {@link Follower}, {@link Candidate} and {@link Leader} follow.
+ * Requests of clients are bounded before they reach the mailbox ({@code PendingReplies}, {@code MemberDoor}), messages
+ * of peers by their windows. Parent of the {@link WalWriter} and the {@link Applier}: if one of the three fails, all
+ * stop and the process ends.
+ */
+public final class RaftNode extends Role {
+    public sealed interface Command {}
+
+    /** A client's command for the log; its reply goes through {@code PendingReplies}. */
+    public record Propose(io.actd.persistence.state.Command command) implements Command {}
+
+    /** A command that only this member may put into the log, as leader of that term: it is neither held nor passed on. */
+    public record ProposeInTerm(long term, io.actd.persistence.state.Command command) implements Shared {}
+
+    /**
+     * A linearizable read (thesis §6.4).
+     *
+     * @param askedTerm the term in which a leader was asked without success, 0 if none was
+     */
+    public record Read(ReadTask task, long askedNanos, long askedTerm) implements Command {
+        /** A read that no leader was asked about yet. */
+        public Read(ReadTask task, long askedNanos) {
+            this(task, askedNanos, 0);
+        }
+
+        Read askedIn(long term) {
+            return new Read(task, askedNanos, term);
+        }
+    }
+
+    /** Commands that every role handles alike, through {@link Effects}. */
+    sealed interface Shared extends Command {}
+
+    /** A message of another member. */
+    public record Receive(Message message) implements Shared {}
+
+    /** A message to that peer was lost, or the peer is unreachable. */
+    public record Lost(long peer) implements Shared {}
+
+    /** Proposals that another member passed on before and believes lost. */
+    public record Repeated(Message.ForwardedProposal proposal) implements Shared {}
+
+    /** Proposals that were to be passed on to the leader but never left this process. */
+    public record Unsent(Message.ForwardedProposal proposal) implements Shared {}
+
+    /** The leader had no room for proposals that this member passed on to it. */
+    public record Refused(PeerMessage.Refused by) implements Shared {}
+
+    /** That peer stops, in good order. */
+    public record PeerLeft(long peer) implements Shared {}
+
+    /** A change of the membership (spec cluster.md); its reply goes through {@code PendingReplies}. */
+    public record ChangeMembers(MemberChange change, long requestId) implements Shared {}
+
+    /** Hand leadership to that member (spec MT-12); the reply goes through {@code PendingReplies}. */
+    public record TransferLeadership(long to, long requestId) implements Shared {}
+
+    /** A peer answered the sender of the store. */
+    public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}
+
+    /** A peer needs the store, although it has the log: its own is corrupt. */
+    public record SendStore(long peer) implements Shared {}
+
+    /** The store of this member is corrupt, and this newer one takes its place. */
+    public record ReplaceStore(ReceivedStore store) implements Shared {}
+
+    record FromSender(SnapshotSender.Ended ended) implements Shared {}
+
+    record FromReceiver(SnapshotReceiver.Answer answer) implements Shared {}
+
+    record FromLogReader(Event.LogRead read) implements Shared {}
+
+    record FromLog(WalWriter.Event event) implements Shared {}
+
+    record FromApplier(Applier.Progress progress) implements Shared {}
+
+    /** The messages that were in the mailbox before this one are gathered: hand them to the rules as one batch. */
+    enum Gathered implements Shared {
+        INSTANCE
+    }
+
+    /** Appends that {@link CommitNews} kept back may be due. */
+    enum NewsDue implements Shared {
+        INSTANCE
+    }
+
+    enum Tick implements Shared {
+        INSTANCE
+    }
+
+    private final NodeParts parts;
+    private final Effects effects;
+
+    private RaftNode(ActorContext<Command> context, NodeParts parts) {
+        super(context);
+        this.parts = parts;
+        ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromLog::new);
+        ActorRef<Applier.Progress> progress = context.messageAdapter(Applier.Progress.class, FromApplier::new);
+        var failpoints = parts.environment().failpoints();
+        var walWriter = context.spawn(Supervised.vital(WalWriter.create(log), failpoints), "wal-writer");
+        var applier =
+                context.spawn(Supervised.vital(Applier.create(parts.applierParts(progress)), failpoints), "applier");
+        context.watch(walWriter);
+        context.watch(applier);
+        this.effects = new Effects(
+                context.getSelf(),
+                parts,
+                walWriter,
+                applier,
+                new Senders<>(context, parts.snapshots(), failpoints, FromSender::new),
+                context.messageAdapter(SnapshotReceiver.Answer.class, FromReceiver::new),
+                context.messageAdapter(Event.LogRead.class, FromLogReader::new),
+                context.getLog());
+    }
+
+    public static Behavior<Command> create(NodeParts parts) {
+        return Behaviors.setup(context -> new RaftNode(context, parts));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case FromLog(WalWriter.Recovered recovered) -> {
+                return onRecovered(recovered);
+            }
+            case Propose propose -> effects.intake().hold(propose.command());
+            case Read read -> effects.intake().add(read);
+            case ChangeMembers change -> effects.hold(change);
+            case TransferLeadership transfer -> effects.onTransfer(transfer);
+            // Peers send again. Nothing else can arrive before the log is read.
+            case Shared ignored -> {}
+        }
+        return this;
+    }
+
+    private Behavior<Command> onRecovered(WalWriter.Recovered recovered) {
+        return Behaviors.withTimers(timers -> {
+            // A fixed delay would add the scheduler's own steps to each tick, about a tenth of every election timeout.
+            timers.startTimerAtFixedRate(Tick.INSTANCE, parts.tick());
+            effects.start(recovered);
+            return new Follower(getContext(), effects).next();
+        });
+    }
+}

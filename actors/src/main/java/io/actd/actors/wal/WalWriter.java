@@ -1,0 +1,134 @@
+package io.actd.actors.wal;
+
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.SnapshotMark;
+import io.actd.persistence.wal.WalBatch;
+import io.actd.persistence.wal.WalJournal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.SnapshotSelectionCriteria;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.Recovery;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+
+/**
+ * Makes log records durable, one batch at a time and with one sync each.
+ *
+ * <p>Only the {@code RaftNode} sends to it, one {@link Append} at a time. It gathers the next batch meanwhile, so nothing
+ * queues here. If a batch can not be written, this actor stops and the member with it: after a failed sync the content of the
+ * disk is unknown.
+ */
+public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalBatch, WalWriter.Replay> {
+    /**
+     * Make this batch durable.
+     *
+     * @param ticket echoed in {@link Persisted}
+     */
+    public record Append(WalBatch batch, long ticket) {}
+
+    /** Reports to the {@code RaftNode}, which owns the log. */
+    public sealed interface Event {}
+
+    /** The log as it was read from disk; sent once, as the first report. */
+    public record Recovered(HardState hardState, SnapshotMark mark, List<Entry> entries) implements Event {}
+
+    /** The batch of that ticket is durable. */
+    public record Persisted(long ticket) implements Event {}
+
+    private final ActorRef<Event> owner;
+
+    private WalWriter(ActorRef<Event> owner) {
+        super(PersistenceId.ofUniqueId(WalJournal.PERSISTENCE_ID));
+        this.owner = owner;
+    }
+
+    public static Behavior<Append> create(ActorRef<Event> owner) {
+        return Behaviors.setup(context -> new WalWriter(owner));
+    }
+
+    @Override
+    public String journalPluginId() {
+        return WalJournal.PLUGIN_ID;
+    }
+
+    @Override
+    public String snapshotPluginId() {
+        return "pekko.persistence.no-snapshot-store";
+    }
+
+    @Override
+    public Recovery recovery() {
+        // The store takes the place of Pekko's snapshots; only the log has to be read.
+        return Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
+    }
+
+    @Override
+    public Replay emptyState() {
+        return new Replay();
+    }
+
+    @Override
+    public CommandHandler<Append, WalBatch, Replay> commandHandler() {
+        return newCommandHandlerBuilder()
+                .forAnyState()
+                .onCommand(Append.class, append -> Effect()
+                        .persist(append.batch())
+                        .thenRun(state -> owner.tell(new Persisted(append.ticket()))))
+                .build();
+    }
+
+    @Override
+    public EventHandler<Replay, WalBatch> eventHandler() {
+        return (replay, batch) -> replay.add(batch);
+    }
+
+    @Override
+    public SignalHandler<Replay> signalHandler() {
+        return newSignalHandlerBuilder()
+                .onSignal(RecoveryCompleted.instance(), replay -> owner.tell(replay.finish()))
+                .build();
+    }
+
+    @Override
+    public Optional<Integer> stashCapacity() {
+        return Optional.of(8);
+    }
+
+    /** Gathers the log while it is replayed. Afterwards it holds nothing, because the Raft rules keep the log in memory. */
+    public static final class Replay {
+        private List<Entry> entries = new ArrayList<>();
+        private HardState hardState = HardState.ZERO;
+        private SnapshotMark mark = SnapshotMark.NONE;
+        private boolean finished;
+
+        Replay add(WalBatch batch) {
+            if (finished) return this;
+            for (var entry : batch.entries()) {
+                // A lower index replaces the tail (spec FM-22).
+                while (!entries.isEmpty() && entries.getLast().index() >= entry.index()) entries.removeLast();
+                entries.add(entry);
+            }
+            if (batch.hardState() != null) hardState = batch.hardState();
+            if (batch.mark() != null) mark = batch.mark();
+            return this;
+        }
+
+        Recovered finish() {
+            var behindMark = mark;
+            entries.removeIf(entry -> entry.index() <= behindMark.index());
+            var recovered = new Recovered(hardState, mark, entries);
+            entries = List.of();
+            finished = true;
+            return recovered;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.actd.actors.watch;
+
+import io.actd.persistence.mvcc.RevisionReader;
+import io.actd.persistence.mvcc.RevisionReader.Change;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import java.util.List;
+
+/**
+ * One watch response whose events stay in the store until they are sent. It has at least one event, and all have the revision of
+ * its header. Its size is known in advance, because gRPC sends the length of a message first.
+ *
+ * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadOvertaken} or {@link io.actd.persistence.backend.BackendClosed}
+ * if the store no longer has the events; the RPC must then fail.
+ */
+public final class StoredResponse {
+    /** The position after the last slice. */
+    public static final int END = RevisionReader.END;
+
+    /**
+     * Some events of the response.
+     *
+     * @param events may be empty before the end
+     * @param sub the sub revision of the first event, if there is one
+     * @param next position of the next slice, or {@link #END}
+     */
+    public record Slice(List<Event> events, int sub, int next) {}
+
+    private final RevisionReader reader;
+    private final WatchSpec spec;
+    private final WatchResponse head;
+    private final Extent extent;
+
+    /** The events that belong to one response. */
+    record Extent(int firstSub, int lastSub, int events, long fieldBytes) {}
+
+    StoredResponse(RevisionReader reader, WatchSpec spec, WatchResponse head, Extent extent) {
+        this.reader = reader;
+        this.spec = spec;
+        this.head = head;
+        this.extent = extent;
+    }
+
+    /** The response without its events. */
+    public WatchResponse head() {
+        return head;
+    }
+
+    /** The encoded size of the whole response. */
+    public long sizeBytes() {
+        return head.getSerializedSize() + extent.fieldBytes();
+    }
+
+    int eventCount() {
+        return extent.events();
+    }
+
+    /** The position of the first slice. */
+    public int start() {
+        return extent.firstSub();
+    }
+
+    /** The events from a position on: as many as fit into {@code maxBytes}, or a single larger one. Repeatable. */
+    public Slice read(int position, long maxBytes) {
+        var page = reader.read(position, maxBytes);
+        List<Change> wanted = page.changes().stream()
+                .filter(change -> change.sub() <= extent.lastSub() && spec.wants(change.event()))
+                .toList();
+        int sub = wanted.isEmpty() ? position : wanted.getFirst().sub();
+        return new Slice(reader.events(wanted), sub, page.nextSub() > extent.lastSub() ? END : page.nextSub());
+    }
+
+    /** The whole response, in {@link #sizeBytes} of heap and more. */
+    public WatchResponse readAll() {
+        var whole = head.toBuilder();
+        for (int position = start(); position != END; ) {
+            var slice = read(position, Long.MAX_VALUE);
+            whole.addAllEvents(slice.events());
+            position = slice.next();
+        }
+        return whole.build();
+    }
+}

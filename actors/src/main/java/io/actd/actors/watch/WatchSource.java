@@ -1,0 +1,34 @@
+package io.actd.actors.watch;
+
+import io.actd.actors.api.Reads;
+import io.actd.persistence.backend.BackendClosed;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.state.Headers;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The state that watches read. The store is looked up at each use, because an installed snapshot replaces it.
+ *
+ * @param store history, previous pairs, the store revision
+ * @param headers ids and term of this member (spec H-1)
+ * @param blocking runs the reads of history
+ */
+record WatchSource(Supplier<MvccStore> store, Headers headers, Executor blocking) {
+    /** Reads from the store, and once more if the store was replaced meanwhile. */
+    <T> T read(Function<MvccStore, T> read) {
+        while (true) {
+            var seen = store.get();
+            try {
+                return read.apply(seen);
+            } catch (BackendClosed e) {
+                if (seen == store.get()) throw e;
+            }
+        }
+    }
+
+    static WatchSource of(Reads member) {
+        return new WatchSource(() -> member.state().store(), member::header, member.blockingExecutor());
+    }
+}

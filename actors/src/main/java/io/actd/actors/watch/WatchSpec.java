@@ -1,0 +1,125 @@
+package io.actd.actors.watch;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchCreateRequest.FilterType;
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch as its client requested it.
+ *
+ * @param id unique among the watches of its stream
+ * @param startRevision first revision to send; 0 for events from now on (spec W-5)
+ * @param puts false with filter NOPUT (spec W-13)
+ * @param deletes false with filter NODELETE
+ */
+record WatchSpec(
+        long id,
+        KeyRange range,
+        long startRevision,
+        boolean puts,
+        boolean deletes,
+        boolean prevKv,
+        boolean progressNotify,
+        boolean fragment) {
+    /** The id in every refused creation (spec W-8). So no watch may have it. */
+    static final long NO_ID = -1;
+
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+
+    /**
+     * Why the watch can not be made, null if it can; in the order of spec W-8.
+     *
+     * @param rights why the client may not read a range, null if it may
+     */
+    static @Nullable Refusal refusal(
+            WatchCreateRequest create, Function<RangeRequest, @Nullable Refusal> rights, LongPredicate inUse) {
+        if (create.getStartRevision() < 0) return Refusal.COMPACTED;
+        var forbidden = rights.apply(asRead(create));
+        if (forbidden != null) return forbidden;
+        var range = rangeOf(create);
+        if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return Refusal.WATCH_RANGE_EMPTY;
+        long id = create.getWatchId();
+        // Spec leases.md: an explicit -1 would be indistinguishable from a refusal.
+        if (id == NO_ID || (id != 0 && inUse.test(id))) return Refusal.WATCH_DUPLICATE_ID;
+        return null;
+    }
+
+    static WatchSpec of(WatchCreateRequest create, long id) {
+        // Unknown filter numbers are ignored (spec W-10).
+        var filters = create.getFiltersList();
+        return new WatchSpec(
+                id,
+                rangeOf(create),
+                create.getStartRevision(),
+                !filters.contains(FilterType.NOPUT),
+                !filters.contains(FilterType.NODELETE),
+                create.getPrevKv(),
+                create.getProgressNotify(),
+                create.getFragment());
+    }
+
+    /** The read whose rights a watch needs (spec A-26). */
+    private static RangeRequest asRead(WatchCreateRequest create) {
+        return RangeRequest.newBuilder()
+                .setKey(create.getKey().isEmpty() ? ZERO : create.getKey())
+                .setRangeEnd(create.getRangeEnd())
+                .build();
+    }
+
+    /** Spec W-3: an empty key is the lowest key. */
+    private static KeyRange rangeOf(WatchCreateRequest create) {
+        return KeyRange.of(create.getKey().isEmpty() ? ZERO : create.getKey(), create.getRangeEnd());
+    }
+
+    /**
+     * Selects the events for the client from those inside the range: filtered, and with previous pairs if it asked for
+     * them. May read the store.
+     */
+    List<Event> select(List<Event> events, MvccStore store) {
+        if (puts && deletes && !prevKv) return events;
+        var selected = new ArrayList<Event>(events.size());
+        for (var event : events) {
+            if (wants(event)) {
+                selected.add(prevKv ? withPrevious(event, store) : event);
+            }
+        }
+        return selected;
+    }
+
+    /** Spec W-13. */
+    boolean wants(Event event) {
+        return event.getType() == Event.EventType.PUT ? puts : deletes;
+    }
+
+    /** The heap that the result of {@link #select} would take. Reads no value. */
+    long heapBytes(List<Event> events, MvccStore store) {
+        long bytes = 0;
+        for (var event : events) {
+            if (!wants(event)) continue;
+            bytes += event.getSerializedSize() + RevisionEvents.EVENT_OVERHEAD_BYTES;
+            if (prevKv)
+                bytes += store.sizeAt(event.getKv().getKey(), event.getKv().getModRevision() - 1);
+        }
+        return bytes;
+    }
+
+    /** Spec W-12. */
+    private static Event withPrevious(Event event, MvccStore store) {
+        var kv = event.getKv();
+        boolean creation = event.getType() == Event.EventType.PUT && kv.getCreateRevision() == kv.getModRevision();
+        if (creation) return event;
+        var previous = store.getAt(kv.getKey(), kv.getModRevision() - 1);
+        return previous == null ? event : event.toBuilder().setPrevKv(previous).build();
+    }
+}

@@ -1,0 +1,541 @@
+package io.actd.actors.watch;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.backend.BackendClosed;
+import io.actd.persistence.mvcc.ReadOvertaken;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.WatchCancelRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.mvcc.Event;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One Watch RPC of a client: its watches, their live events, their catch-up from history, their progress notes. Each
+ * watch gets the events it asked for in order, each exactly once, without gap, until it is cancelled or compaction
+ * overtakes it.
+ *
+ * <p>Senders: the API layer sends {@link Request}, {@link Delivered} and {@link Closed}. The hub, which is the parent,
+ * sends live events.
+ *
+ * <p>Bounds: the answers that wait for the outlet. At that limit no request is handled (their sender bounds them) and
+ * no history is read. A watch with a live event to send then falls behind: it leaves the live path and reads history
+ * later (spec W-32). The same happens if too many live events are held for watches that still read history. One page of
+ * history is read at a time, for all watches that are about equally far behind.
+ *
+ * <p>A revision that is too large to keep in memory is sent from the store, for one watch at a time ({@link LargeRevision}).
+ * That watch is unsynced meanwhile, and all other responses wait.
+ *
+ * <p>Failures: the stream stops and the hub ends its RPC. If the store loses a revision of which a part was sent, the stream fails
+ * the RPC itself.
+ */
+public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Command> {
+    /** Messages to a stream. */
+    public sealed interface Command {}
+
+    /**
+     * The client sent a request. The sender keeps at most a bounded number unacknowledged.
+     *
+     * @param overLimit it was a create request for which the sender had no memory; it is refused whatever its content
+     */
+    public record Request(WatchRequest request, boolean overLimit, Runnable accepted) implements Command {
+        public Request(WatchRequest request, Runnable accepted) {
+            this(request, false, accepted);
+        }
+    }
+
+    /** The outlet took the last batch: the next may be sent. */
+    public enum Delivered implements Command {
+        INSTANCE
+    }
+
+    /** The RPC is over: the client cancelled or its connection is gone. */
+    public enum Closed implements Command {
+        INSTANCE
+    }
+
+    /** The hub: from now on you get the events for this number, beginning after this revision. */
+    record Joined(long number, long publishedRevision) implements Command {}
+
+    /** The hub: live events, to be acknowledged with {@link WatchHub.Handled}. */
+    record Live(List<Delivery> deliveries, long bytes) implements Command {}
+
+    /** The events of one revision for one registration. */
+    record Delivery(long number, long revision, List<Event> events, long bytes) {}
+
+    /** The hub: all your registrations have ended. You were sent nothing from this revision on. */
+    record Lagging(long fromRevision) implements Command {}
+
+    /** The hub: you were sent all events of your registrations up to this revision. */
+    record PublishedUpTo(long revision, boolean manual) implements Command {}
+
+    private record Scanned(
+            HistoryScan.@Nullable Result result, @Nullable Throwable failure) implements Command {}
+
+    private record Measured(
+            @Nullable StoredResponse response, @Nullable Throwable failure) implements Command {}
+
+    /** The large revision that is being sent. */
+    private static final class Transfer {
+        final Watch watch;
+        final LargeRevision revision;
+        boolean measuring;
+        boolean begun;
+
+        Transfer(Watch watch, LargeRevision revision) {
+            this.watch = watch;
+            this.revision = revision;
+        }
+    }
+
+    /** The timer (spec W-21). */
+    enum ProgressTick implements Command {
+        INSTANCE
+    }
+
+    private final WatchSource source;
+    private final WatchSettings settings;
+    private final MemberMetrics metrics;
+    private final ActorRef<WatchHub.Command> hub;
+    private final ActorRef<Command> self;
+    private final WatchOutlet outlet;
+    private final Outgoing outgoing;
+
+    private final Map<Long, Watch> watches = new LinkedHashMap<>();
+    /** The watches registered at the hub, by registration number. */
+    private final Map<Long, Watch> joined = new HashMap<>();
+    /** The watches that have history to read. */
+    private final Backlog behind;
+
+    private final HeldDeliveries held;
+    private final ProgressNotes progress;
+    private @Nullable Transfer transfer;
+
+    private final Deque<Request> requests = new ArrayDeque<>();
+    /** The request whose answer needs the hub first; later ones wait, so that answers keep their order (spec W-2). */
+    private @Nullable Request current;
+
+    /** [volatile] Monotonic: an id the server assigned is not handed out again (spec W-4). */
+    private long nextId;
+
+    private long nextRegistration;
+    private int reportedWatches;
+    private int reportedSlow;
+
+    static Behavior<Command> create(
+            WatchSource source,
+            WatchSettings settings,
+            MemberMetrics metrics,
+            Duration progressEvery,
+            WatchOutlet outlet,
+            ActorRef<WatchHub.Command> hub) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            // Fixed delay: after a pause of the process one note is enough.
+            timers.startTimerWithFixedDelay(ProgressTick.INSTANCE, progressEvery);
+            return new WatchStream(context, source, settings, metrics, outlet, hub);
+        }));
+    }
+
+    private WatchStream(
+            ActorContext<Command> context,
+            WatchSource source,
+            WatchSettings settings,
+            MemberMetrics metrics,
+            WatchOutlet outlet,
+            ActorRef<WatchHub.Command> hub) {
+        super(context);
+        this.source = source;
+        this.settings = settings;
+        this.metrics = metrics;
+        this.hub = hub;
+        this.self = context.getSelf();
+        this.outlet = outlet;
+        this.outgoing = new Outgoing(outlet, settings);
+        this.behind = new Backlog(settings);
+        this.held = new HeldDeliveries(settings);
+        this.progress = new ProgressNotes(
+                watches.values(), source, outgoing, manual -> hub.tell(new WatchHub.AskPublished(self, manual)));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command message) {
+        switch (message) {
+            case Request request -> requests.add(request);
+            case Delivered delivered -> outgoing.delivered();
+            case Closed closed -> {
+                return Behaviors.stopped();
+            }
+            case Joined reply -> onJoined(reply);
+            case Live live -> onLive(live);
+            case Lagging lagging -> onLagging(lagging.fromRevision());
+            case PublishedUpTo published -> onPublishedUpTo(published);
+            case Scanned scanned -> onScanned(scanned);
+            case Measured measured -> {
+                if (!onMeasured(Objects.requireNonNull(transfer), measured)) return Behaviors.stopped();
+            }
+            case ProgressTick tick -> progress.tick();
+        }
+        moveOn();
+        return this;
+    }
+
+    @Override
+    public Behavior<Command> onSignal(Signal signal) {
+        if (!(signal instanceof PostStop)) return Behaviors.unhandled();
+        outgoing.close();
+        held.close();
+        behind.releasePage();
+        if (transfer != null) transfer.revision.close();
+        return this;
+    }
+
+    /** Does all that can be done now: the message just handled may have made room or brought work. */
+    private void moveOn() {
+        outgoing.flush();
+        sendLarge();
+        while (current == null && !requests.isEmpty() && outgoing.hasRoom()) onRequest(requests.remove());
+        readHistory();
+        outgoing.flush();
+        reportCensus();
+    }
+
+    // ---- requests of the client
+
+    private void onRequest(Request request) {
+        current = request;
+        if (request.overLimit()) {
+            refuse(Refusal.TOO_MANY_WATCHES);
+            return;
+        }
+        switch (request.request().getRequestUnionCase()) {
+            case CREATE_REQUEST -> onCreate(request.request().getCreateRequest());
+            case CANCEL_REQUEST -> onCancel(request.request().getCancelRequest());
+            case PROGRESS_REQUEST -> {
+                if (!progress.ask()) requestDone();
+            }
+            case REQUESTUNION_NOT_SET -> requestDone(); // spec W-10
+        }
+    }
+
+    private void requestDone() {
+        var done = current;
+        current = null;
+        if (done != null) done.accepted().run();
+    }
+
+    private void onCreate(WatchCreateRequest create) {
+        var refusal = WatchSpec.refusal(create, outlet::refusal, watches::containsKey);
+        int keyBytes = create.getKey().size() + create.getRangeEnd().size();
+        if (refusal != null) {
+            outlet.released(keyBytes);
+            refuse(refusal);
+            return;
+        }
+        long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
+        var watch = new Watch(WatchSpec.of(create, id), keyBytes);
+        watches.put(id, watch);
+        join(watch);
+    }
+
+    private void refuse(Refusal refusal) {
+        outgoing.add(Answers.refused(source.headers().at(storeRevision()), refusal));
+        requestDone();
+    }
+
+    /** Spec W-4. */
+    private long unusedId() {
+        while (watches.containsKey(nextId)) nextId++;
+        return nextId++;
+    }
+
+    private void onCancel(WatchCancelRequest cancel) {
+        var watch = watches.get(cancel.getWatchId());
+        // Unknown ids get no answer (spec W-27), so neither does the cancel that follows a compacted cancel (W-26).
+        if (watch != null) {
+            end(watch);
+            outgoing.add(Answers.canceled(source.headers().at(storeRevision()), watch.spec.id()));
+        }
+        requestDone();
+    }
+
+    // ---- the live path
+
+    private void join(Watch watch) {
+        watch.state = Watch.State.JOINING;
+        watch.registration = ++nextRegistration;
+        joined.put(watch.registration, watch);
+        hub.tell(new WatchHub.Join(self, watch.registration, watch.spec.range()));
+    }
+
+    private void leave(Watch watch) {
+        if (joined.remove(watch.registration, watch)) hub.tell(new WatchHub.Leave(self, watch.registration));
+    }
+
+    private void onJoined(Joined reply) {
+        var watch = joined.get(reply.number());
+        if (watch == null) return; // ended meanwhile
+        long published = reply.publishedRevision();
+        if (!watch.announced) {
+            watch.announced = true;
+            if (watch.spec.startRevision() == 0) watch.next = published + 1; // spec W-5
+            outgoing.add(Answers.created(source.headers().at(published), watch.spec.id())); // spec W-6
+            requestDone();
+        }
+        if (watch.next > published) {
+            watch.state = Watch.State.LIVE;
+        } else if (published - watch.next < settings.pageRevisions()) {
+            watch.state = Watch.State.HOLDING;
+            watch.joinedAt = published;
+            behind.add(watch);
+        } else {
+            fallBehind(watch, watch.next);
+        }
+    }
+
+    private void onLive(Live live) {
+        for (var delivery : live.deliveries()) {
+            var watch = joined.get(delivery.number());
+            if (watch == null) continue; // it reads history, where it will find this
+            if (watch.state != Watch.State.HOLDING) deliver(watch, delivery);
+            else if (!held.hold(watch, delivery)) fallBehind(watch, watch.next);
+        }
+        hub.tell(new WatchHub.Handled(self, live));
+    }
+
+    private void deliver(Watch watch, Delivery delivery) {
+        if (delivery.revision() < watch.next) return;
+        if (!outgoing.hasRoom()) {
+            fallBehind(watch, delivery.revision());
+            return;
+        }
+        if (watch.spec.heapBytes(delivery.events(), source.store().get()) > settings.fair(settings.bufferedBytes())) {
+            awaitLarge(watch, delivery.revision());
+            return;
+        }
+        watch.next = delivery.revision() + 1;
+        var events = source.read(store -> watch.spec.select(delivery.events(), store));
+        send(watch, delivery.revision(), events);
+    }
+
+    private void send(Watch watch, long headerRevision, List<Event> events) {
+        if (events.isEmpty()) return; // spec W-13
+        watch.quiet = false;
+        var header = source.headers().at(headerRevision);
+        outgoing.addEvents(Answers.events(header, watch.spec.id(), events), watch.spec.fragment());
+        metrics.watchEventsSent(events.size());
+    }
+
+    /** Takes a watch off the live path; it has everything below {@code from}. */
+    private void fallBehind(Watch watch, long from) {
+        leave(watch);
+        lag(watch, from);
+    }
+
+    private void lag(Watch watch, long from) {
+        held.take(watch);
+        watch.state = Watch.State.LAGGING;
+        watch.next = Math.max(watch.next, from);
+        behind.add(watch);
+    }
+
+    private void onLagging(long from) {
+        // The hub sent this before it handled the request of a watch that is still JOINING.
+        var hit = new ArrayList<Watch>();
+        for (var watch : joined.values()) {
+            if (watch.state != Watch.State.JOINING) hit.add(watch);
+        }
+        for (var watch : hit) {
+            joined.remove(watch.registration);
+            lag(watch, watch.state == Watch.State.LIVE ? from : watch.next);
+        }
+    }
+
+    // ---- catching up from history
+
+    private void readHistory() {
+        var page = behind.beginPage(outgoing.room());
+        if (page == null) return;
+        var read = CompletableFuture.supplyAsync(() -> source.read(page::run), source.blocking());
+        getContext().pipeToSelf(read, Scanned::new);
+    }
+
+    private void onScanned(Scanned scanned) {
+        var readers = behind.endPage();
+        var page = scanned.result();
+        if (page == null) throw new IllegalStateException("history could not be read", scanned.failure());
+        for (int i = 0; i < readers.size(); i++) {
+            var watch = readers.get(i);
+            if (!behind.contains(watch)) continue; // cancelled meanwhile
+            if (!page.compacted())
+                onHistory(watch, page.storeRevision(), page.selected().get(i));
+            else if (watch.next < page.compactedRevision()) onCompacted(watch, page.compactedRevision());
+        }
+    }
+
+    private void onHistory(Watch watch, long storeRevision, HistoryScan.Selected selected) {
+        if (!selected.events().isEmpty() && !outgoing.hasRoom()) return; // read again later
+        send(watch, storeRevision, selected.events());
+        // If other watches have filled the page, this one keeps its place in the backlog.
+        boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
+        if (selected.nextIsLarge()) awaitLarge(watch, selected.nextRevision());
+        else if (served) advance(watch, selected.nextRevision(), storeRevision);
+    }
+
+    /** An unsynced watch has everything below {@code next}. */
+    private void advance(Watch watch, long next, long storeRevision) {
+        watch.next = Math.max(watch.next, next);
+        behind.remove(watch);
+        if (watch.state == Watch.State.HOLDING && watch.next > watch.joinedAt) {
+            goLive(watch);
+        } else if (watch.state == Watch.State.LAGGING && watch.next > storeRevision) {
+            join(watch);
+        } else {
+            behind.add(watch); // at the end: the others come first
+        }
+    }
+
+    private void goLive(Watch watch) {
+        watch.state = Watch.State.LIVE;
+        for (var delivery : held.take(watch)) {
+            if (watch.state == Watch.State.LIVE) deliver(watch, delivery);
+        }
+    }
+
+    /** Spec W-25; the id is free at once (spec W-26, the better way). */
+    private void onCompacted(Watch watch, long compactedRevision) {
+        end(watch);
+        outgoing.add(Answers.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
+    }
+
+    private void end(Watch watch) {
+        leave(watch);
+        held.take(watch);
+        behind.remove(watch);
+        watches.remove(watch.spec.id());
+        watch.state = Watch.State.ENDED;
+        outlet.released(watch.keyBytes);
+    }
+
+    // ---- large revisions
+
+    private void awaitLarge(Watch watch, long revision) {
+        fallBehind(watch, revision);
+        behind.addLarge(watch);
+    }
+
+    /** Takes the next step of the transfer once the outlet is free, or begins a transfer. */
+    private void sendLarge() {
+        if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
+            var watch = transfer.watch;
+            endTransfer(transfer);
+            if (watch.state != Watch.State.ENDED) advance(watch, watch.next + 1, storeRevision());
+            outgoing.flush();
+        }
+        // Earlier events of the watch may be in the queue.
+        if (transfer == null && outgoing.isFlushed()) transfer = beginTransfer();
+        if (transfer == null || transfer.measuring || outgoing.isBusy()) return;
+        transfer.measuring = true;
+        getContext()
+                .pipeToSelf(
+                        CompletableFuture.supplyAsync(transfer.revision::measure, source.blocking()), Measured::new);
+    }
+
+    /** Null if no watch waits for a transfer. */
+    private @Nullable Transfer beginTransfer() {
+        var watch = behind.nextLarge();
+        if (watch == null) return null;
+        outgoing.setPaused(true);
+        var spec = watch.spec;
+        var reader = source.store().get().readRevision(watch.next, spec.range(), spec.prevKv());
+        var head = Answers.events(source.headers().at(watch.next), spec.id(), List.of());
+        return new Transfer(watch, new LargeRevision(reader, spec, head, settings));
+    }
+
+    private void endTransfer(Transfer ended) {
+        ended.revision.close();
+        transfer = null;
+        outgoing.setPaused(false);
+    }
+
+    /** False if the stream has failed. */
+    private boolean onMeasured(Transfer active, Measured measured) {
+        active.measuring = false;
+        if (measured.failure() != null) return onUnreadable(active, measured.failure());
+        var watch = active.watch;
+        var response = measured.response();
+        if (watch.state == Watch.State.ENDED && !active.begun) {
+            endTransfer(active);
+        } else if (response != null && response.sizeBytes() > settings.maxResponseBytes()) {
+            endTransfer(active);
+            end(watch);
+            var header = source.headers().at(storeRevision());
+            outgoing.add(Answers.canceled(header, watch.spec.id(), Refusal.WATCH_RESPONSE_TOO_LARGE));
+        } else if (response != null) {
+            active.begun = true;
+            watch.quiet = false;
+            outgoing.send(response);
+            metrics.watchEventsSent(response.eventCount());
+        }
+        return true;
+    }
+
+    /** If nothing was sent, the watch goes back to the history, where it may find that it is compacted (spec W-25, W-31). */
+    private boolean onUnreadable(Transfer active, Throwable failure) {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof ReadOvertaken || cause instanceof BackendClosed)) {
+            throw new IllegalStateException("a revision could not be read", cause);
+        }
+        if (active.begun) {
+            outlet.fail(Refusal.WATCH_INTERRUPTED);
+            return false;
+        }
+        endTransfer(active);
+        if (active.watch.state != Watch.State.ENDED) {
+            behind.remove(active.watch);
+            behind.add(active.watch);
+        }
+        return true;
+    }
+
+    // ---- progress
+
+    private void onPublishedUpTo(PublishedUpTo published) {
+        if (!published.manual()) {
+            progress.sendDue(published.revision());
+            return;
+        }
+        progress.answer(published.revision());
+        requestDone();
+    }
+
+    // ---- small things
+
+    private long storeRevision() {
+        return source.store().get().revision();
+    }
+
+    private void reportCensus() {
+        if (watches.size() == reportedWatches && behind.size() == reportedSlow) return;
+        reportedWatches = watches.size();
+        reportedSlow = behind.size();
+        hub.tell(new WatchHub.Census(self, reportedWatches, reportedSlow));
+    }
+}

@@ -1,5 +1,0 @@
-/** The MVCC applier, and the keeper that writes the store to disk. */
-@NullMarked
-package io.actd.applier;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The doors of a running member, which are its interfaces, each for one purpose; and the types they use. Each actor,
- * and the layer that speaks to clients, holds only the doors it needs.
- */
-@NullMarked
-package io.actd.door;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The lessor, which keeps the clock of leases and ends expired ones. */
-@NullMarked
-package io.actd.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** One member: its guardian, its parts, and the door that the API layer uses. */
-@NullMarked
-package io.actd.member;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The actor that runs Raft: one behaviour for each role, and the code that carries out effects. */
-@NullMarked
-package io.actd.role;
-
-import org.jspecify.annotations.NullMarked;

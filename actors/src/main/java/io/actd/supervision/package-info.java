@@ -1,5 +1,0 @@
-/** Supervision: decides whether a failed actor goes on or the whole member stops. */
-@NullMarked
-package io.actd.supervision;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.api;
+
+import org.jspecify.annotations.NullMarked;

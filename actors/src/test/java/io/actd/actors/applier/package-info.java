@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.applier;
+
+import org.jspecify.annotations.NullMarked;

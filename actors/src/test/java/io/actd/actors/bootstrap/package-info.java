@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.bootstrap;
+
+import org.jspecify.annotations.NullMarked;

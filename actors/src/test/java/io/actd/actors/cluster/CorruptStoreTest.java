@@ -1,0 +1,171 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.actors.peer.PeerMessage.StoreWanted;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.CompactionRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A row in the store of one member changes on disk. A majority has another hash, so the member gets the leader's store.
+ */
+class CorruptStoreTest {
+    private static final Duration OFTEN = Duration.ofMillis(100);
+    private static final CorruptionChecks STORES = new CorruptionChecks(false, OFTEN, Duration.ZERO);
+    private static final CorruptionChecks COMPACTIONS = new CorruptionChecks(false, Duration.ZERO, OFTEN);
+    private static final CorruptionChecks BEFORE_SERVING = new CorruptionChecks(true, Duration.ZERO, Duration.ZERO);
+
+    @TempDir
+    Path dir;
+
+    /** Stops a member that has all entries, so that it needs nothing more from the others when it starts again. */
+    private static void stopAndCorrupt(TestCluster cluster, TestMember member, String value) {
+        TestCluster.await("it has the key", () -> member.localValueOf("k").equals("v"));
+        TestCluster.await(
+                "all know how to compare", () -> member.api().state().members().allows(Feature.STORES_COMPARED));
+        member.stop();
+        cluster.network.close(member.id);
+        member.corrupt("k", value);
+    }
+
+    private static void awaitRepair(TestMember member) {
+        TestCluster.await("the right value", () -> member.localValueOf("k").equals("v"));
+        assertFalse(member.isCorrupt());
+    }
+
+    @Test
+    void storesAreCompared_corruptFollowerGetsTheLeaders_whileAllWrite() { // spec OP-102
+        try (var cluster = TestCluster.ofThree(dir, STORES)) {
+            ok(cluster.leader().put("k", "v"));
+            var follower = cluster.follower();
+            stopAndCorrupt(cluster, follower, "wrong");
+            follower.start();
+            var writer = cluster.without(follower).getFirst();
+            TestCluster.await("the right value", () -> {
+                ok(writer.put("other", "value"));
+                return follower.localValueOf("k").equals("v");
+            });
+            assertEquals("v", follower.valueOf("k"));
+            ok(follower.put("k", "by the one that was corrupt"));
+        }
+    }
+
+    @Test
+    void nobodyWrites_corruptLeaderLetsAnotherLead_andGetsItsStore() {
+        try (var cluster = TestCluster.ofThree(dir, STORES)) {
+            ok(cluster.leader().put("k", "v"));
+            var member = cluster.follower();
+            stopAndCorrupt(cluster, member, "wrong");
+            cluster.network.drop(message -> message instanceof SnapshotChunk);
+            member.start();
+            TestCluster.await("found", member::isCorrupt);
+            answered(cluster.leaderAmong(cluster.without(member)).transferTo(member.id));
+            cluster.network.heal();
+            awaitRepair(member);
+            TestCluster.await("another leads", () -> cluster.leader() != member);
+        }
+    }
+
+    @Test
+    void startsAgainBeforeItIsRepaired_isStillCorrupt_untilItIs() {
+        try (var cluster = TestCluster.ofThree(dir, STORES)) {
+            ok(cluster.leader().put("k", "v"));
+            var follower = cluster.follower();
+            stopAndCorrupt(cluster, follower, "wrong");
+            cluster.network.drop(message -> message instanceof SnapshotChunk);
+            follower.start();
+            TestCluster.await("found", follower::isCorrupt);
+            follower.stop();
+            cluster.network.close(follower.id);
+            var asked = new AtomicBoolean();
+            cluster.network.drop(message -> {
+                if (message instanceof StoreWanted) asked.set(true);
+                return message instanceof SnapshotChunk;
+            });
+            follower.start();
+            TestCluster.await("it asks for a store again", asked::get);
+            assertFalse(follower.isReady());
+            cluster.network.heal();
+            awaitRepair(follower);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void hashesOfCompactionsAreCompared() { // spec OP-103
+        try (var cluster = TestCluster.ofThree(dir, COMPACTIONS)) {
+            var leader = cluster.leader();
+            ok(leader.put("k", "v"));
+            var follower = cluster.follower();
+            stopAndCorrupt(cluster, follower, "wrong");
+            follower.start();
+            ok(leader.put("other", "value"));
+            assertEquals("wrong", follower.valueOf("k"));
+            long revision = leader.api().state().store().revision();
+            ok(leader.propose(request ->
+                    request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+            awaitRepair(follower);
+        }
+    }
+
+    @Test
+    void noTwoMembersAgree_alarmStopsWrites() { // spec OP-102, MT-8
+        try (var cluster = TestCluster.ofThree(dir, STORES)) {
+            cluster.unequalAtTheEnd("nobody knows who is right");
+            ok(cluster.leader().put("k", "v"));
+            var followers = cluster.followers();
+            // While both followers are away there is no majority, and so no verdict about the first one.
+            stopAndCorrupt(cluster, followers.get(0), "wrong");
+            stopAndCorrupt(cluster, followers.get(1), "wrong, too");
+            followers.forEach(TestMember::start);
+            var leader = cluster.leader();
+            TestCluster.await("alarm", () -> leader.api().state().alarms().any(AlarmType.CORRUPT));
+            assertEquals(Outcome.refused(Refusal.CORRUPT), answered(leader.put("k", "v2")));
+        }
+    }
+
+    @Test
+    void corruptStore_isReplacedBeforeItsMemberServes() { // spec OP-101
+        try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
+            ok(cluster.leader().put("k", "v"));
+            var follower = cluster.follower();
+            stopAndCorrupt(cluster, follower, "wrong");
+            follower.start();
+            follower.api();
+            assertEquals("v", follower.localValueOf("k"));
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void noMajoritySaysWhichIsRight_memberDoesNotServe() { // spec OP-101
+        try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
+            cluster.unequalAtTheEnd("nobody knows who is right");
+            ok(cluster.leader().put("k", "v"));
+            var followers = cluster.followers();
+            stopAndCorrupt(cluster, followers.get(0), "wrong");
+            stopAndCorrupt(cluster, followers.get(1), "wrong, too");
+            followers.forEach(TestMember::start);
+            var failure = assertThrows(
+                    CompletionException.class, () -> answered(followers.get(0).ready()));
+            assertTrue(String.valueOf(failure.getMessage()).contains("found data inconsistency with peers"));
+        }
+    }
+}

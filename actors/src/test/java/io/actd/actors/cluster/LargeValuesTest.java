@@ -1,0 +1,71 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.environment.Memory.Holder;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.raft.Message;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The memory of members is bounded in bytes, not in entries. */
+class LargeValuesTest {
+    private static final int PUTS = 300;
+    private static final int AT_ONCE = 20;
+    private static final String VALUE = "v".repeat(200_000);
+
+    @TempDir
+    Path dir;
+
+    /** If they were not told, their clients would wait until T is over. */
+    @Test
+    void leaderHasNoRoom_clientsOfOtherMembersAreTold() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var told = new AtomicInteger();
+            cluster.network.drop(message -> {
+                if (message instanceof PeerMessage.Refused) told.incrementAndGet();
+                return message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.AppendEntriesReply;
+            });
+            var large = "v".repeat(1 << 20);
+            var answers = new ArrayList<CompletableFuture<Outcome>>();
+            for (int i = 0; i < 20; i++) for (var member : cluster.all()) answers.add(member.put("k" + i, large));
+            TestCluster.await("told", () -> told.get() > 0);
+            cluster.network.heal();
+            var outcomes = answers.stream().map(TestMember::answered).toList();
+            assertTrue(outcomes.stream().anyMatch(Outcome.Ok.class::isInstance));
+            var refused = Outcome.refused(Refusal.TOO_MANY_REQUESTS);
+            assertTrue(
+                    outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Ok || outcome.equals(refused)),
+                    outcomes::toString);
+        }
+    }
+
+    @Test
+    void farMoreIsWrittenThanMemoryHolds_andWhoeverWasAwayGetsItAll() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var away = cluster.follower();
+            cluster.network.drop(message -> message.from() == away.id || message.to() == away.id);
+            var leader = cluster.leaderAmong(cluster.without(away));
+            var answers = new ArrayDeque<CompletableFuture<Outcome>>();
+            for (int i = 0; i < PUTS; i++) {
+                answers.add(leader.put("k" + i, VALUE));
+                if (answers.size() == AT_ONCE) ok(answers.remove());
+            }
+            answers.forEach(TestMember::ok);
+            leader.awaitShortLog();
+            var log = leader.api().memory().of(Holder.LOG);
+            TestCluster.await("a log of few bytes", () -> log.heldBytes() <= log.limitBytes());
+            cluster.network.heal();
+            assertEquals(VALUE, away.valueOf("k" + (PUTS - 1)));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.History;
+import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.bootstrap.RunningCluster;
+import io.actd.actors.bootstrap.RunningCluster.Standing;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.Feature;
+import io.actd.protocol.api.Member;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member whose disk was lost is replaced by one with a new disk, without an operator (ADR 8). */
+class LostDiskTest {
+    private static final long LOST = 3;
+    private static final long DISK = 77;
+
+    @TempDir
+    Path dir;
+
+    private static RunningCluster seenBy(TestMember member) {
+        return ((Described) member.describe()).cluster();
+    }
+
+    private static void ready(TestCluster cluster) {
+        cluster.awaitAll(
+                "all know how to replace a disk",
+                member -> member.api().state().members().allows(Feature.LOST_DISKS_REPLACED));
+    }
+
+    @Test
+    void memberOnANewDisk_takesTheOldPlace_andVotesAgain() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ready(cluster);
+            ok(cluster.leader().put("k", "v"));
+            cluster.member(LOST).kill();
+            var other = cluster.leader();
+            TestCluster.await("replaced", () -> {
+                ClusterDirectory.giveSeat(other.api(), LOST, DISK);
+                return other.api().state().members().find(DISK) != null;
+            });
+            assertNull(other.api().state().members().find(LOST));
+            var place = other.api().state().members().find(DISK);
+            assertTrue(place.getIsLearner());
+            assertEquals("m3", place.getName());
+            assertEquals(TestCluster.urlOf(LOST), place.getPeerURLs(0));
+            assertEquals(Standing.ITS_OWN, seenBy(other).standing(place, DISK));
+            assertEquals(Standing.ANOTHER, seenBy(other).standing(place, DISK + 1));
+
+            var lost = new AtomicBoolean();
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderQuestion question
+                    && question.kind() == PeerMessage.LeaderQuestionKind.PROMOTE
+                    && !lost.getAndSet(true));
+            var heir = cluster.join(DISK);
+            TestCluster.await("ready", heir::isReady); // then it is no longer a learner
+            assertTrue(lost.get());
+            assertTrue(heir.api().state().membership().isVoter(DISK));
+            assertEquals("v", heir.valueOf("k"));
+            cluster.without(heir).getFirst().kill();
+            ok(cluster.leader().put("k", "with its vote"));
+        }
+    }
+
+    /** The added member may have acknowledged entries before it told the others which disk it has. */
+    @Test
+    void addedMember_thatLosesItsFirstDisk_isReplaced() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ready(cluster);
+            var asked = cluster.leader();
+            ok(asked.change(new MemberChange.Add(Member.newBuilder()
+                    .setID(4)
+                    .addPeerURLs(TestCluster.urlOf(4))
+                    .build())));
+            assertEquals(Standing.AWAITED, standing(asked, 4, DISK));
+            for (int i = 0; i < 3; i++) ClusterDirectory.giveSeat(asked.api(), 4, DISK);
+            TestCluster.await("bound", () -> standing(asked, 4, DISK) == Standing.ITS_OWN);
+            ClusterDirectory.giveSeat(asked.api(), 4, DISK); // late
+            assertEquals(Standing.ANOTHER, standing(asked, 4, DISK + 1));
+            TestCluster.await("replaced", () -> {
+                ClusterDirectory.giveSeat(asked.api(), 4, DISK + 1);
+                return asked.api().state().members().find(DISK + 1) != null;
+            });
+            assertEquals(Standing.ITS_OWN, standing(asked, DISK + 1, DISK + 1));
+            ok(cluster.leader().put("k", "v"));
+        }
+    }
+
+    private static Standing standing(TestMember seenBy, long id, long disk) {
+        return seenBy(seenBy).standing(seenBy.api().state().members().find(id), disk);
+    }
+
+    @Test
+    void memberThatIsHeard_isNotReplaced() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            ready(cluster);
+            var other = cluster.member(1);
+            TestCluster.await(
+                    "all hear each other", () -> other.api().connections().isConnected(LOST));
+            for (int i = 0; i < 3; i++) ClusterDirectory.giveSeat(other.api(), LOST, DISK);
+            ok(other.put("later", "v"));
+            assertNull(other.api().state().members().find(DISK));
+        }
+    }
+
+    /**
+     * The history differs as after {@code --force-new-cluster} on one member, or after a backup was restored on one.
+     */
+    @Test
+    void memberWithAnotherHistory_isNotHeard_andTakesNothing() {
+        try (var cluster = TestCluster.ofThreeOverSockets(dir, 1024)) {
+            var stranger = cluster.member(LOST);
+            stranger.stop();
+            var walDir = dir.resolve("m" + LOST).resolve("member").resolve("wal");
+            var environment =
+                    new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+            DiskIdentity.of(environment, walDir).begin(History.forced(5, 0), environment, walDir);
+            ok(cluster.leaderAmong(cluster.without(stranger)).put("later", "v"));
+            stranger.start();
+            TestCluster.await("refused", () -> stranger.work.count("receive failed") > 5);
+            assertFalse(stranger.isReady());
+            cluster.unequalAtTheEnd("one of them is of another history");
+        }
+    }
+}

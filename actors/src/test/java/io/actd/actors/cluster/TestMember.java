@@ -1,0 +1,394 @@
+package io.actd.actors.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.actd.persistence.backend.Engine;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.Reply;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.member.Member;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.member.MemberParts;
+import io.actd.actors.member.Storage;
+import io.actd.actors.peer.NoTls;
+import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.peer.TcpNetwork;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.persistence.state.Command;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchOutlet;
+import io.actd.actors.watch.WatchStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member of a {@link TestCluster}, with the requests of its clients. It may be stopped and started several times.
+ */
+final class TestMember {
+    private static final int SECONDS = 20;
+    /** Several members share the heap of the test. */
+    private static final long HEAP_BYTES = 256 << 20;
+    /** Small, so that segments are deleted after a mark. */
+    private static final long WAL_SEGMENT_BYTES = 16 << 10;
+
+    final long id;
+    /** Failpoints at which it can die; the same after each start. */
+    final Failpoints failpoints = new Failpoints();
+    /** The work that it reports; the same object after each start. */
+    final ReportedWork work = new ReportedWork();
+
+    private final MemberConfig config;
+    /** Null if it uses sockets. */
+    private final @Nullable PeerNetwork network;
+
+    private @Nullable TcpNetwork sockets;
+    private final Config systemConfig;
+    private CompletableFuture<MemberApi> opened = new CompletableFuture<>();
+    private CompletableFuture<MemberApi> ready = new CompletableFuture<>();
+    private @Nullable ActorSystem<Member.Command> system;
+
+    TestMember(MemberConfig config, PeerNetwork network) {
+        this.id = config.self().getID();
+        this.config = config;
+        this.network = network;
+        this.systemConfig = ConfigFactory.load();
+    }
+
+    /** A member that uses sockets to reach the others. */
+    TestMember(MemberConfig config, Config systemConfig) {
+        this.id = config.self().getID();
+        this.config = config;
+        this.network = null;
+        this.systemConfig = systemConfig;
+    }
+
+    // ---- life
+
+    void start() {
+        opened = new CompletableFuture<>();
+        ready = new CompletableFuture<>();
+        if (network == null) sockets = new TcpNetwork(work, environment(), new NoTls(), urls -> {});
+        var peers = Objects.requireNonNullElse(network, sockets);
+        var parts = new MemberParts(environment(), new Storage(Engine.NATIVE, WAL_SEGMENT_BYTES), peers, work);
+        system = ActorSystem.create(
+                Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
+        try {
+            if (sockets != null)
+                sockets.listen(config.self().getPeerURLsList(), system, question -> new CompletableFuture<>());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The identity of its disk; made now if it has none. */
+    long disk() {
+        return DiskIdentity.of(environment(), config.walDir()).disk();
+    }
+
+    private Environment environment() {
+        return new Environment(
+                Clock.system(), new SystemDisk(), new SplittableRandom(id), failpoints, Memory.ofHeap(HEAP_BYTES));
+    }
+
+    private ActorSystem<Member.Command> system() {
+        return Objects.requireNonNull(system, "not started");
+    }
+
+    MemberApi api() {
+        return answered(ready);
+    }
+
+    /** True if its store is corrupt. Also works while it serves no clients yet. */
+    boolean isCorrupt() {
+        var api = opened.getNow(null);
+        return api != null && api.state().isCorrupt();
+    }
+
+    CompletableFuture<MemberApi> ready() {
+        return ready;
+    }
+
+    boolean isReady() {
+        return ready.isDone() && !ready.isCompletedExceptionally();
+    }
+
+    /** The members it names when another process asks. */
+    ClusterAnswer describe() {
+        return ClusterDirectory.answer(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
+    }
+
+    /** True if its process runs and was not refused by the cluster. */
+    boolean isUp() {
+        return system != null
+                && !ready.isCompletedExceptionally()
+                && !system.getWhenTerminated().toCompletableFuture().isDone();
+    }
+
+    void stop() {
+        answered(stopLater());
+        awaitEnd();
+    }
+
+    /** Asks it to stop. The future completes when its files are closed. */
+    CompletableFuture<Done> stopLater() {
+        return AskPattern.<Member.Command, Done>ask(
+                        system(), Member.Stop::new, Duration.ofSeconds(SECONDS), system().scheduler())
+                .toCompletableFuture();
+    }
+
+    void awaitEnd() {
+        answered(system().getWhenTerminated().toCompletableFuture());
+        if (sockets != null) sockets.close();
+    }
+
+    /** Ends everything that still runs, in no order. */
+    void kill() {
+        if (system != null) {
+            system.terminate();
+            awaitEnd();
+        }
+    }
+
+    // ---- clients
+
+    CompletableFuture<Outcome> propose(Consumer<InternalRaftRequest.Builder> content) {
+        var request = InternalRaftRequest.newBuilder()
+                .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()));
+        content.accept(request);
+        return ask(reply -> api().propose(Command.of(request.build()), reply));
+    }
+
+    CompletableFuture<Outcome> put(String key, String value) {
+        return put(key, value, 0);
+    }
+
+    CompletableFuture<Outcome> put(String key, String value, long lease) {
+        return propose(request -> request.setPut(PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .setLease(lease)));
+    }
+
+    /** A linearizable get; the value, empty if there is none. */
+    CompletableFuture<Outcome> get(String key) {
+        return ask(reply -> api().linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                reply.done(range(key));
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                reply.done(Outcome.refused(refusal));
+            }
+        }));
+    }
+
+    String valueOf(String key) {
+        return value(ok(RangeResponse.class, get(key)));
+    }
+
+    /** The value in the present store of this member. */
+    String localValueOf(String key) {
+        return value((RangeResponse) ((Outcome.Ok) range(key)).response());
+    }
+
+    private Outcome range(String key) {
+        return api().state()
+                .range(RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .build());
+    }
+
+    private static String value(RangeResponse response) {
+        return response.getKvsCount() == 0 ? "" : response.getKvs(0).getValue().toStringUtf8();
+    }
+
+    CompletableFuture<Outcome> grant(long lease, long seconds) {
+        return propose(request -> request.setLeaseGrant(
+                LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds)));
+    }
+
+    /** Revokes a lease like its lessor, as leader of that term. */
+    CompletableFuture<Outcome> revoke(long term, long lease) {
+        var request = InternalRaftRequest.newBuilder()
+                .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()))
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease))
+                .build();
+        return ask(reply -> api().proposeInTerm(term, Command.of(request), reply));
+    }
+
+    CompletableFuture<Outcome> keepAliveLater(long lease) {
+        return ask(reply -> api().keepAlive(lease, reply));
+    }
+
+    LeaseKeepAliveResponse keepAlive(long lease) {
+        return ok(LeaseKeepAliveResponse.class, keepAliveLater(lease));
+    }
+
+    LeaseTimeToLiveResponse timeToLive(long lease) {
+        return ok(LeaseTimeToLiveResponse.class, ask(reply -> api().timeToLive(lease, true, reply)));
+    }
+
+    CompletableFuture<Outcome> change(MemberChange change) {
+        return ask(reply -> api().changeMembers(change, reply));
+    }
+
+    CompletableFuture<Outcome> transferTo(long to) {
+        return ask(reply -> api().transferLeadership(to, reply));
+    }
+
+    /** The values put to that key from a revision on, as a watch on this member reports them. */
+    List<String> watch(String key, long fromRevision) {
+        var values = new CopyOnWriteArrayList<String>();
+        var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
+        api().watchHub()
+                .tell(new WatchHub.Open(
+                        new WatchOutlet() {
+                            @Override
+                            public void send(List<WatchResponse> responses) {
+                                for (var response : responses) {
+                                    response.getEventsList()
+                                            .forEach(e -> values.add(
+                                                    e.getKv().getValue().toStringUtf8()));
+                                }
+                                answered(opened).tell(WatchStream.Delivered.INSTANCE);
+                            }
+
+                            @Override
+                            public void fail(Refusal refusal) {
+                                values.add("ended: " + refusal);
+                            }
+                        },
+                        opened));
+        var create = WatchCreateRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setStartRevision(fromRevision);
+        var request = WatchRequest.newBuilder().setCreateRequest(create).build();
+        answered(opened).tell(new WatchStream.Request(request, () -> {}));
+        return values;
+    }
+
+    /** Directories of stores on its disk. */
+    List<String> stores() {
+        try {
+            return new SystemDisk().list(config.dataDir().resolve("member").resolve("snap"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Changes the value of that key on its disk. The member must not run. */
+    void corrupt(String key, String value) {
+        var store = config.dataDir().resolve("member").resolve("snap").resolve(stores().getFirst());
+        var changed = new WriteBatch();
+        try (var engine = Engine.NATIVE.open(store, environment())) {
+            try (var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
+                while (rows.next()) {
+                    var pair = KeyValue.parseFrom(rows.value());
+                    if (!pair.getKey().toStringUtf8().equals(key)) continue;
+                    var other = pair.toBuilder().setValue(ByteString.copyFromUtf8(value));
+                    changed.put(Bucket.KEY, rows.key(), other.build().toByteArray());
+                }
+            }
+            engine.write(changed, true);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("a row is no pair", e);
+        }
+        assertFalse(changed.isEmpty());
+    }
+
+    HashKVResponse hash() {
+        return (HashKVResponse) ((Outcome.Ok) api().state().hashKv(HashKVRequest.getDefaultInstance())).response();
+    }
+
+    /** Waits until the log in memory is as short as it can be. */
+    void awaitShortLog() {
+        // The second flush begins only after the first was reported, and the read is answered after that report.
+        for (int i = 0; i < 2; i++) {
+            ok(put("flushed", "" + i));
+            TestCluster.await("flushed", () -> api().state().bufferedBytes() == 0);
+        }
+        ok(get("flushed"));
+    }
+
+    // ---- answers
+
+    private static CompletableFuture<Outcome> ask(Consumer<Reply> question) {
+        var answer = new CompletableFuture<Outcome>();
+        question.accept(answer::complete);
+        return answer;
+    }
+
+    static <T> T answered(CompletableFuture<T> answer) {
+        return answer.orTimeout(SECONDS, TimeUnit.SECONDS).join();
+    }
+
+    static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
+        Outcome outcome = answered(answer);
+        return type.cast(
+                assertInstanceOf(Outcome.Ok.class, outcome, outcome::toString).response());
+    }
+
+    static void ok(CompletableFuture<Outcome> answer) {
+        Outcome outcome = answered(answer);
+        assertInstanceOf(Outcome.Ok.class, outcome, outcome::toString);
+    }
+
+    static void refused(Refusal refusal, CompletableFuture<Outcome> answer) {
+        assertEquals(Outcome.refused(refusal), answered(answer));
+    }
+
+    @Override
+    public String toString() {
+        return "member " + id;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.corruption;
+
+import org.jspecify.annotations.NullMarked;

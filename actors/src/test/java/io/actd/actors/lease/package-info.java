@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.lease;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.actd.actors.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeerConfigTest {
+    @ParameterizedTest
+    @CsvSource({
+        "http://a:1 https://b:2,        http://a:1,      tcp,     a,         1",
+        "http://etcd_1:1 https://b:2,   https://b:2,     tls-tcp, b,         2",
+        "unix://a:1 :: http://[::1]:3,  http://[::1]:3,  tcp,     [::1],     3",
+        "http://m1.etcd.2024:1,         '',              tcp,     127.0.0.1, 9"
+    })
+    void actorSystem_getsTheFirstAddressThatPekkoAccepts(
+            String urls, String announced, String transport, String host, int port) {
+        var config = PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(urls.split(" ")), false);
+        assertEquals(announced, PeerConfig.arteryUrl(config));
+        assertEquals(transport, config.getString("pekko.remote.artery.transport"));
+        assertEquals(host, config.getString("pekko.remote.artery.canonical.hostname"));
+        assertEquals(port, config.getInt("pekko.remote.artery.canonical.port"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https://etcd_1:2380", "http://stale:2380"})
+    void peerPortRequiresTls_soDoesArtery_whateverItsAddress(String url) {
+        assertTrue(PeerConfig.arteryHasTls(PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(url), true)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://etcd_1:2380, etcd_1, etcd_1",
+        "https://m1.etcd.test.:2380, m1.etcd.test., m1.etcd.test",
+        "http://[fe80::1%25eth0]:2380, fe80::1%eth0, fe80::1%eth0",
+        "unixs:///run/localhost:2380, /run/localhost:2380, localhost"
+    })
+    void peerUrl_isParsedAsEtcdDoes(String text, String host, String serverName) {
+        var url = PeerUrl.parse(text).orElseThrow();
+        assertEquals(host, url.host());
+        assertEquals(serverName, url.serverName());
+    }
+}

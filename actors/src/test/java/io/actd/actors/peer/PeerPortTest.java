@@ -1,0 +1,165 @@
+package io.actd.actors.peer;
+
+import static io.actd.actors.peer.Samples.heartbeat;
+import static io.actd.actors.peer.TcpMember.count;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.google.protobuf.MessageLite;
+import io.actd.protocol.peer.PeerProto.ChannelType;
+import io.actd.protocol.peer.PeerProto.Envelope;
+import io.actd.protocol.peer.PeerProto.HandshakeRequest;
+import io.actd.protocol.peer.PeerProto.Hello;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Other programs connect to the peer port of member 2. After each test, member 1 must still reach it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PeerPortTest {
+    private static final byte[] PREFACE = "actd".getBytes(US_ASCII);
+
+    private final TcpMember one = TcpMember.start(1, TcpMember.freeUrl());
+    private final TcpMember two = TcpMember.startWithCluster(2);
+    private final List<Socket> sockets = new ArrayList<>();
+
+    @BeforeAll
+    void meet() {
+        TcpMember.meet(one, two);
+    }
+
+    @AfterEach
+    void membersAreUndisturbed() throws Exception {
+        one.awaitChannelsTo(two);
+        for (var socket : sockets) socket.close();
+        sockets.clear();
+        assertFalse(two.system.getWhenTerminated().toCompletableFuture().isDone());
+    }
+
+    @AfterAll
+    void close() {
+        one.close();
+        two.close();
+    }
+
+    private Socket connect(byte[]... parts) throws IOException {
+        var socket = new Socket("127.0.0.1", URI.create(two.url).getPort());
+        sockets.add(socket);
+        for (var part : parts) socket.getOutputStream().write(part);
+        return socket;
+    }
+
+    /** Opens a Stream channel in the name of that member. */
+    private Socket openChannel(long memberId) throws IOException {
+        var request = HandshakeRequest.newBuilder();
+        request.getOpenChannelBuilder()
+                .setSender(Hello.newBuilder().setHistoryId(Samples.CLUSTER).setMemberId(memberId))
+                .setTo(2)
+                .setType(ChannelType.STREAM);
+        var socket = connect(PREFACE, frame(request.build()));
+        var in = new DataInputStream(socket.getInputStream());
+        in.skipNBytes(in.readInt());
+        return socket;
+    }
+
+    private static byte[] frame(MessageLite message) {
+        return MessageCodecTest.frame(message);
+    }
+
+    private static byte[] length(int bytes) {
+        return ByteBuffer.allocate(4).putInt(bytes).array();
+    }
+
+    private static byte[] arteryFrameOf(int bytes) {
+        return ByteBuffer.allocate(9)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put("PEKK\2".getBytes(US_ASCII))
+                .putInt(bytes)
+                .array();
+    }
+
+    private static boolean isClosed(Socket socket) {
+        try {
+            socket.setSoTimeout(1);
+            return socket.getInputStream().read(new byte[256]) < 0;
+        } catch (IOException e) {
+            return !(e instanceof SocketTimeoutException);
+        }
+    }
+
+    /** A connection of about the same age stays open, so a limit has closed this one, and not a timeout. */
+    private void assertClosed(Socket socket, Socket witness) {
+        two.await(() -> isClosed(socket));
+        assertFalse(isClosed(witness), "closed by the timeout, not by a limit");
+    }
+
+    @Test
+    void otherProtocolOrLongFrameBeforeTheHandshake_isClosed() throws Exception {
+        var idle = connect();
+        assertClosed(connect("GET / HTTP/1.1\r\n".getBytes(US_ASCII)), idle);
+        assertClosed(connect(PREFACE, length(FrameDecoder.SMALL_FRAME_BYTES + 1)), idle);
+        assertClosed(connect(PREFACE, length(-1)), idle);
+        assertClosed(connect(PREFACE, length(0)), idle);
+        assertClosed(connect(arteryFrameOf(ArteryRelay.MAX_FRAME_BYTES + 1)), idle);
+    }
+
+    @Test
+    void tooManyConnections_theOldestIsClosed() throws Exception {
+        var oldest = connect();
+        for (int i = 0; i < PeerPort.MAX_PENDING; i++) connect();
+        assertClosed(oldest, sockets.getLast());
+
+        var relayed = new ArrayList<Socket>();
+        for (int i = 0; i <= ArteryRelay.MAX_CONNECTIONS; i++) relayed.add(connect(arteryFrameOf(100)));
+        two.await(() -> relayed.stream().anyMatch(PeerPortTest::isClosed));
+
+        var unknown = openChannel(100);
+        for (int i = 1; i <= TcpTransport.MAX_UNKNOWN; i++) openChannel(100 + i);
+        assertClosed(unknown, sockets.getLast());
+    }
+
+    @Test
+    void incompleteFrames_shareOneBudget() throws Exception {
+        for (int i = 0; i < 3; i++) openChannel(7).getOutputStream().write(length(FrameDecoder.MAX_MESSAGE_BYTES));
+        two.await(() -> count(two.receiveFailures, 7) > 0);
+    }
+
+    @Test
+    void unknownMessage_isSkipped_andADamagedOneClosesTheConnection() throws Exception { // faults M4
+        var socket = openChannel(8);
+        var valid = frame(MessageCodec.encode(heartbeat(8, 2, 1)));
+        socket.getOutputStream().write(frame(Envelope.newBuilder().setTerm(1).build()));
+        socket.getOutputStream().write(valid);
+        assertEquals(heartbeat(8, 2, 1), two.receive());
+        valid[5] ^= 1;
+        socket.getOutputStream().write(valid);
+        two.await(() -> isClosed(socket));
+        assertEquals(2, count(two.receiveFailures, 8));
+    }
+
+    @Test
+    void noiseInArteryFrames_doesNotTerminateTheActorSystem() throws Exception {
+        var noise = new byte[3000];
+        var random = new SplittableRandom(5);
+        for (int i = 0; i < 16; i++) {
+            random.nextBytes(noise);
+            noise[0] = (byte) (i % 2); // the version of Artery's header
+            var header = arteryFrameOf(noise.length);
+            header[4] = (byte) (1 + i / 4); // the stream ID
+            connect(header, noise);
+        }
+    }
+}

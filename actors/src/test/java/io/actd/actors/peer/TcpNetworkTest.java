@@ -1,0 +1,229 @@
+package io.actd.actors.peer;
+
+import static io.actd.actors.peer.Samples.heartbeat;
+import static io.actd.actors.peer.TcpMember.count;
+import static io.actd.actors.peer.TcpMember.freeUrl;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.actd.testkit.Cable;
+import io.actd.testkit.Ports;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Stream and Pipeline channels between members with real sockets. */
+class TcpNetworkTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final TcpMember one = start(1, freeUrl());
+    private TcpMember two = start(2, freeUrl());
+
+    private TcpMember start(long id, String url) {
+        return closedLater(TcpMember.start(id, url));
+    }
+
+    private <T extends AutoCloseable> T closedLater(T resource) {
+        opened.add(resource);
+        return resource;
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (var resource : opened) resource.close();
+    }
+
+    private void assertBothDirections(TcpMember first, TcpMember second) throws InterruptedException {
+        first.awaitChannelsTo(second);
+        second.awaitChannelsTo(first);
+    }
+
+    /** Member 1 dials member 2 through a proxy, and member 2 cannot dial. */
+    private Cable connectThroughProxy() throws Exception {
+        var proxy = closedLater(new Cable(two.url));
+        two.knows(1, freeUrl());
+        one.knows(2, proxy.url());
+        assertBothDirections(one, two);
+        return proxy;
+    }
+
+    @Test
+    void everyMessage_arrivesUnchangedAndInOrder_alsoTheLastBeforeAStop() throws Exception {
+        TcpMember.meet(one, two);
+        one.awaitChannelsTo(two);
+        var sent = new ArrayList<>(List.of(Samples.hugeAppend(4 << 20)));
+        Samples.all()
+                .filter(message -> !(message instanceof PeerMessage.SnapshotChunk))
+                .forEach(sent::add);
+        sent.forEach(one.transport::send);
+        for (var message : sent) assertEquals(message, two.receive());
+        one.await(() -> one.toPeers.heldBytes() == 0);
+
+        one.transport.send(new PeerMessage.Leaving(1, 2));
+        one.close();
+        assertEquals(new PeerMessage.Leaving(1, 2), two.receive());
+    }
+
+    @Test
+    void onlyOneSideCanDial_messagesFlowBothWays_andAgainAfterALoss() throws Exception {
+        var proxy = connectThroughProxy();
+        one.lost.clear();
+        proxy.cut();
+        one.await(() -> one.lost.contains(2L));
+        assertBothDirections(one, two);
+    }
+
+    @Test
+    void firstOfTwoUrlsFails_theOtherIsUsed() throws Exception {
+        two.knows(1, "not a URL");
+        one.knows(2, freeUrl(), "::", two.url);
+        assertBothDirections(one, two);
+    }
+
+    @Test
+    void ipv6AndUnixUrls_work(@TempDir Path dir) throws Exception {
+        var unix = start(3, "unix://" + dir.resolve("peer:1"));
+        unix.knows(1, freeUrl());
+        one.knows(3, unix.url);
+        assertBothDirections(one, unix);
+
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "no IPv6");
+        int port = Ports.free();
+        var ipv6 = start(4, "http://[::1]:" + port);
+        ipv6.knows(2, freeUrl());
+        two.knows(4, "http://[0:0::01]:" + port);
+        assertBothDirections(two, ipv6);
+    }
+
+    @Test
+    void peerIsDown_messagesAreReportedAsUnsent_andArriveOnceItIsBack() throws Exception {
+        TcpMember.meet(one, two);
+        one.awaitChannelsTo(two);
+        two.close();
+        one.await(() -> {
+            one.transport.send(heartbeat(1, 2, 2));
+            return one.unsent.contains(heartbeat(1, 2, 2)) && one.lost.contains(2L);
+        });
+        assertTrue(count(one.sendFailures, 2) > 0);
+        two = closedLater(two.restart());
+        TcpMember.meet(one, two);
+        assertBothDirections(one, two);
+    }
+
+    /** The old connections stay open, as they do when a pod vanishes. */
+    @Test
+    void peerReturnsAtANewAddress_itsConnectionsReplaceTheSilentOnes() throws Exception {
+        connectThroughProxy().mute();
+        var moved = start(2, freeUrl());
+        moved.knows(1, one.url);
+        assertBothDirections(moved, one);
+    }
+
+    @Test
+    void secondProcessWithTheSameId_isNotHeard_andCanFindTheFirst() throws Exception {
+        TcpMember.meet(one, two);
+        assertBothDirections(one, two);
+        var copy = start(2, freeUrl());
+        copy.knows(1, one.url);
+        copy.transport.send(heartbeat(2, 1, 1));
+        copy.await(() -> !copy.unsent.isEmpty());
+        assertTrue(one.inbox.isEmpty());
+
+        assertTrue(copy.network.hasDuplicateAt(two.url, TIMEOUT).join());
+        assertFalse(copy.network.hasDuplicateAt(copy.url, TIMEOUT).join());
+        assertFalse(copy.network.hasDuplicateAt(one.url, TIMEOUT).join());
+    }
+
+    @Test
+    void processAtTheMembersUrl_replacesOneThatDialedIn() throws Exception {
+        var url = freeUrl();
+        one.knows(2, url);
+        two.knows(1, one.url);
+        assertBothDirections(two, one);
+        var original = start(2, url);
+        original.knows(1, one.url);
+        assertBothDirections(one, original);
+        two.await(() -> {
+            two.transport.send(heartbeat(2, 1, 1));
+            return two.unsent.contains(heartbeat(2, 1, 1));
+        });
+    }
+
+    @Test
+    void peerDoesNotRead_memoryIsBounded_andAcceptedMessagesArriveInOrder() throws Exception {
+        var proxy = connectThroughProxy();
+        one.unsent.clear();
+        proxy.mute();
+        var append = Samples.hugeAppend(1 << 20);
+        for (int i = 0; i < 100; i++) one.transport.send(append);
+        for (int i = 0; i < 2000; i++) one.transport.send(heartbeat(1, 2, i));
+        one.await(() -> one.unsent.contains(heartbeat(1, 2, 1999)));
+        assertTrue(one.unsent.contains(append));
+        assertTrue(one.toPeers.heldBytes() <= one.toPeers.limitBytes() / 2 + (64 << 10));
+        proxy.unmute();
+        var first = two.receive();
+        while (first.equals(append)) first = two.receive();
+        assertEquals(heartbeat(1, 2, 0), first);
+        for (int i = 1; i < 900; i++) assertEquals(heartbeat(1, 2, i), two.receive());
+    }
+
+    @Test
+    void connectionIsSilent_isClosedAndDialedAgain() throws Exception {
+        var proxy = connectThroughProxy();
+        one.lost.clear();
+        proxy.mute();
+        one.await(() -> one.lost.contains(2L));
+        proxy.unmute();
+        assertBothDirections(one, two);
+    }
+
+    @Test
+    void otherHistoryOrOtherReceiver_isRejectedAndCounted() { // faults M4
+        var foreign = closedLater(new TcpMember(0xbad, 2, freeUrl(), false));
+        one.knows(2, freeUrl());
+        foreign.knows(1, one.url);
+        foreign.transport.send(heartbeat(2, 1, 1));
+        one.await(() -> !foreign.unsent.isEmpty() && count(one.receiveFailures, 2) > 0);
+        assertEquals(List.of(foreign.url), one.otherHistories.peek());
+
+        // After a lost disk, the new member finds the old one in the log with its own URL.
+        two.knows(3, two.url);
+        two.transport.send(heartbeat(2, 3, 1));
+        two.await(() -> !two.unsent.isEmpty());
+        assertTrue(one.inbox.isEmpty() && two.inbox.isEmpty());
+    }
+
+    @Test
+    void unknownMember_isHeard_butIsSentNothingUntilIntroduced() throws Exception {
+        two.knows(1, one.url);
+        two.awaitChannelsTo(one);
+        one.transport.send(heartbeat(1, 2, 1));
+        assertEquals(1, count(one.sendFailures, 2));
+        one.transport.introduce(new PeerAddress(2, List.of(freeUrl())));
+        one.transport.send(heartbeat(1, 2, 2));
+        assertEquals(heartbeat(1, 2, 2), two.receive());
+        one.transport.members(List.of(one.address()));
+        one.transport.send(heartbeat(1, 2, 3));
+        assertEquals(2, count(one.sendFailures, 2));
+    }
+
+    @Test
+    void messageBeyondTheLimit_isCountedAndNotSent() throws Exception {
+        TcpMember.meet(one, two);
+        one.awaitChannelsTo(two);
+        long before = count(one.sendFailures, 2);
+        one.transport.send(Samples.appendOf(257, 1 << 20));
+        one.transport.send(heartbeat(1, 2, 1));
+        assertEquals(heartbeat(1, 2, 1), two.receive());
+        assertEquals(before + 1, count(one.sendFailures, 2));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.snapshot;
+
+import org.jspecify.annotations.NullMarked;

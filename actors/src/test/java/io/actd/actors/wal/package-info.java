@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.wal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.actors.watch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests with whole members, which have real files and are linked in one JVM. */
-@NullMarked
-package io.actd.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.corruption;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.door;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.join;
-
-import org.jspecify.annotations.NullMarked;

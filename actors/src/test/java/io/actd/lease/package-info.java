@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.lease;
-
-import org.jspecify.annotations.NullMarked;

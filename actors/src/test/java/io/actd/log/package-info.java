@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.peer;
-
-import org.jspecify.annotations.NullMarked;

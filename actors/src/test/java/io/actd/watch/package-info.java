@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,328 @@
+package io.actd.cli.actdctl;
+
+import static picocli.CommandLine.ScopeType.INHERIT;
+
+import io.actd.cli.common.Completion;
+import io.actd.cli.common.Failure;
+import io.actd.cli.common.Help;
+import io.actd.cli.common.Manual;
+import io.actd.cli.common.Runner;
+import io.actd.cli.rpc.Remote;
+import io.actd.cli.rpc.Trust;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The tool for running servers, with the flags of all its commands (spec ctl.md §1.1). */
+@Command(
+        name = "actdctl",
+        description = {
+            "Reads, writes and administers actd and etcd.",
+            "",
+            "\"actdctl options\" lists the flags all commands know, such as --endpoints. They can also be set as ETCDCTL_FLAG."
+        },
+        synopsisSubcommandLabel = "COMMAND")
+public final class Actdctl implements Runnable {
+    private static final String ENVIRONMENT = "ETCDCTL_";
+
+    /** Commands are created only when needed: reading the flags of all commands would slow down the start. */
+    private static final Map<String, Supplier<Object>> COMMANDS = new LinkedHashMap<>();
+
+    /** Commands that need all other commands. */
+    private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "man");
+
+    static {
+        COMMANDS.put("get", GetVerb::new);
+        COMMANDS.put("put", PutVerb::new);
+        COMMANDS.put("del", DelVerb::new);
+        COMMANDS.put("txn", TxnVerb::new);
+        COMMANDS.put("watch", WatchVerb::new);
+        COMMANDS.put("compaction", CompactionVerb::new);
+        COMMANDS.put("history", HistoryVerb::new);
+        COMMANDS.put("diff", DiffVerb::new);
+        COMMANDS.put("top", TopVerb::new);
+        COMMANDS.put("lease", LeaseVerbs::new);
+        COMMANDS.put("lock", LockVerb::new);
+        COMMANDS.put("elect", ElectVerb::new);
+        COMMANDS.put("member", MemberVerbs::new);
+        COMMANDS.put("endpoint", EndpointVerbs::new);
+        COMMANDS.put("move-leader", MoveLeaderVerb::new);
+        COMMANDS.put("alarm", AlarmVerbs::new);
+        COMMANDS.put("defrag", DefragVerb::new);
+        COMMANDS.put("downgrade", DowngradeVerbs::new);
+        COMMANDS.put("snapshot", SnapshotVerbs::new);
+        COMMANDS.put("backup", BackupVerbs::new);
+        COMMANDS.put("make-mirror", MirrorVerb::new);
+        COMMANDS.put("check", CheckVerbs::new);
+        COMMANDS.put("auth", AuthVerbs::new);
+        COMMANDS.put("user", UserVerbs::new);
+        COMMANDS.put("role", RoleVerbs::new);
+        COMMANDS.put("version", io.actd.cli.common.Version::new);
+        COMMANDS.put("options", OptionsVerb::new);
+        COMMANDS.put("completion", Completion::new);
+        COMMANDS.put("help", Help::new);
+        COMMANDS.put("man", Manual::new);
+    }
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = INHERIT,
+            description = "shows this help")
+    boolean help;
+
+    @Option(
+            names = "--endpoints",
+            split = ",",
+            scope = INHERIT,
+            hidden = true,
+            description = "servers (default 127.0.0.1:2379)")
+    List<String> endpoints = List.of("127.0.0.1:2379");
+
+    @Option(
+            names = {"-w", "--write-out"},
+            scope = INHERIT,
+            hidden = true,
+            description = "fields, json, protobuf, simple or table (default simple)")
+    String writeOut = "simple";
+
+    @Option(names = "--hex", scope = INHERIT, hidden = true, description = "prints bytes and ids in hexadecimal")
+    boolean hex;
+
+    @Option(names = "--dial-timeout", scope = INHERIT, hidden = true, description = "for a connection (default 2s)")
+    String dialTimeout = "2s";
+
+    @Option(
+            names = "--command-timeout",
+            scope = INHERIT,
+            hidden = true,
+            description = "for short commands (default 5s)")
+    @Nullable
+    String commandTimeout;
+
+    @Option(
+            names = "--cacert",
+            scope = INHERIT,
+            hidden = true,
+            description = "authorities that sign the servers' certificates")
+    @Nullable
+    Path cacert;
+
+    @Option(names = "--cert", scope = INHERIT, hidden = true, description = "the client's certificate")
+    @Nullable
+    Path cert;
+
+    @Option(names = "--key", scope = INHERIT, hidden = true, description = "its key")
+    @Nullable
+    Path key;
+
+    @Option(
+            names = "--insecure-skip-tls-verify",
+            scope = INHERIT,
+            hidden = true,
+            description = "believes any certificate")
+    boolean skipVerify;
+
+    @Option(
+            names = "--insecure-transport",
+            fallbackValue = "true",
+            scope = INHERIT,
+            hidden = true,
+            description = "no TLS for endpoints without a scheme (default true)")
+    boolean insecureTransport = true;
+
+    @Option(names = "--user", scope = INHERIT, hidden = true, description = "NAME[:PASSWORD]; asks for the password")
+    String user = "";
+
+    @Option(names = "--password", scope = INHERIT, hidden = true, description = "the password, if not in --user")
+    @Nullable
+    String password;
+
+    @Option(names = "--auth-jwt-token", scope = INHERIT, hidden = true, description = "a token instead of a login")
+    String jwtToken = "";
+
+    @Option(
+            names = {"-d", "--discovery-srv"},
+            scope = INHERIT,
+            hidden = true,
+            description = "a domain whose SRV records name the endpoints")
+    String discoverySrv = "";
+
+    @Option(names = "--discovery-srv-name", scope = INHERIT, hidden = true, description = "name of the service in them")
+    String discoverySrvName = "";
+
+    /** The words behind {@code --}: a program that {@code watch} runs for each change. */
+    List<String> command = List.of();
+
+    OutputStream out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16);
+
+    @Option(names = "--debug", scope = INHERIT, hidden = true, description = "says what the flags are")
+    boolean debug;
+
+    /** Accepted for compatibility with etcdctl; has no effect. */
+    @Option(names = "--insecure-discovery", scope = INHERIT, hidden = true)
+    boolean insecureDiscovery;
+
+    /** Accepted for compatibility with etcdctl; have no effect. */
+    @Option(
+            names = {"--keepalive-time", "--keepalive-timeout", "--max-request-bytes", "--max-recv-bytes"},
+            scope = INHERIT,
+            hidden = true)
+    List<String> ignored = List.of();
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Override
+    public void run() {
+        var line = Objects.requireNonNull(spec).commandLine();
+        line.usage(line.getOut());
+    }
+
+    public static void main(String[] args) {
+        int code = new Actdctl().execute(System.getenv(), Words.given(args));
+        System.out.flush();
+        // Ends at once: there is nothing to clean up.
+        Runtime.getRuntime().halt(code);
+    }
+
+    /** Runs a command line and returns the exit status. */
+    int execute(Map<String, String> environment, String... args) {
+        var line = new CommandLine(this);
+        var wanted = Arrays.stream(args).filter(COMMANDS::containsKey).toList();
+        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(ABOUT_ALL::contains);
+        for (var name : all ? COMMANDS.keySet() : Set.copyOf(wanted)) {
+            line.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get());
+        }
+        line.setDefaultValueProvider(any -> any instanceof OptionSpec option
+                        && option.scopeType() == INHERIT
+                        && option.longestName().startsWith("--")
+                ? environment.get(variable(option.longestName()))
+                : null);
+        var words = args;
+        int end = Arrays.asList(args).indexOf("--");
+        if (end >= 0 && wanted.contains("watch")) {
+            command = List.of(args).subList(end + 1, args.length);
+            words = Arrays.copyOf(args, end);
+        }
+        return flushed(conflict(environment, words) ? Failure.ERROR : Runner.run(line, words));
+    }
+
+    private static String variable(String flag) {
+        return ENVIRONMENT + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+
+    /** Whether a flag is set both on the command line and in the environment, which is an error (spec ctl.md §1.1). */
+    private static boolean conflict(Map<String, String> environment, String[] words) {
+        for (var word : words) {
+            var name = word.replaceFirst("=.*", "");
+            var flag =
+                    switch (name) {
+                        case "-w" -> "--write-out";
+                        case "-d" -> "--discovery-srv";
+                        default -> name;
+                    };
+            if (!flag.startsWith("--") || flag.length() < 3 || !environment.containsKey(variable(flag))) continue;
+            System.err.println("Error: conflicting environment variable is shadowed by corresponding command-line flag"
+                    + " (either unset environment variable or disable flag): " + variable(flag));
+            return true;
+        }
+        return false;
+    }
+
+    /** Writes what is left of the output. A reader that has closed it wants no more; any other failure is an error. */
+    private int flushed(int code) {
+        try {
+            out.flush();
+        } catch (IOException e) {
+            if (!"Broken pipe".equals(e.getMessage())) {
+                System.err.println("Error: " + e.getMessage());
+                return Failure.ERROR;
+            }
+        }
+        return code;
+    }
+
+    Duration timeout() {
+        return GoText.duration("command-timeout", commandTimeout == null ? "5s" : commandTimeout);
+    }
+
+    /** Fails if a file is missing, even if the endpoints need no certificates. */
+    private Trust trust() {
+        if ((cert == null) != (key == null)) {
+            throw Failure.badArguments("KeyFile and CertFile must both be present[key: " + (key == null ? "" : key)
+                    + ", cert: " + (cert == null ? "" : cert) + "]");
+        }
+        for (var file : Arrays.asList(cacert, cert, key)) {
+            if (file != null && !Files.exists(file)) {
+                throw Failure.badArguments("open " + file + ": no such file or directory");
+            }
+        }
+        return new Trust(cacert, cert, key, skipVerify);
+    }
+
+    Remote.Settings settings() {
+        var name = user;
+        var secret = password;
+        int colon = user.indexOf(':');
+        if (secret == null && colon >= 0) {
+            name = user.substring(0, colon);
+            secret = user.substring(colon + 1);
+        }
+        if (secret == null && !user.isEmpty()) secret = Passwords.ask("Password: ");
+        return new Remote.Settings(
+                urls(),
+                trust(),
+                GoText.duration("dial-timeout", dialTimeout),
+                timeout(),
+                name,
+                secret == null ? "" : secret,
+                jwtToken);
+    }
+
+    List<URI> urls() {
+        var all = discoverySrv.isEmpty() ? endpoints : Discovery.endpoints(discoverySrv, discoverySrvName);
+        var urls = new ArrayList<URI>();
+        for (var endpoint : all) urls.add(url(endpoint.strip()));
+        return urls;
+    }
+
+    URI url(String endpoint) {
+        boolean plain = insecureTransport && cacert == null && cert == null && !skipVerify;
+        var text = endpoint.contains("://") || endpoint.startsWith("unix:")
+                ? endpoint
+                : (plain ? "http://" : "https://") + endpoint;
+        try {
+            var url = URI.create(text);
+            if (!"unix".equals(url.getScheme()) && (url.getHost() == null || url.getPort() < 0)) {
+                throw Failure.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
+            }
+            return url;
+        } catch (IllegalArgumentException e) {
+            throw Failure.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
+        }
+    }
+}

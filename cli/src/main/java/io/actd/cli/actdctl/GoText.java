@@ -1,0 +1,165 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.Failure;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Writes and reads texts in the formats of Go, which scripts expect from etcdctl. */
+final class GoText {
+    private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^'\"\\s]\\S*");
+    private static final Pattern DURATION_PART = Pattern.compile("([0-9]*\\.?[0-9]+)(h|ms|m|s|us|µs|ns)");
+
+    private GoText() {}
+
+    /** Puts bytes in double quotes: printable text stays as it is, everything else is escaped. */
+    static String quoted(ByteString bytes) {
+        var text = new StringBuilder("\"");
+        for (int at = 0; at < bytes.size(); ) {
+            int length = Math.min(characterBytes(bytes.byteAt(at) & 0xff), bytes.size() - at);
+            var part = bytes.substring(at, at + length);
+            if (part.isValidUtf8()) {
+                escape(text, part.toStringUtf8().codePointAt(0));
+                at += length;
+            } else {
+                text.append(String.format(Locale.ROOT, "\\x%02x", bytes.byteAt(at)));
+                at++;
+            }
+        }
+        return text.append('"').toString();
+    }
+
+    static String quoted(String text) {
+        return quoted(ByteString.copyFromUtf8(text));
+    }
+
+    private static int characterBytes(int first) {
+        return first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+    }
+
+    private static void escape(StringBuilder text, int c) {
+        switch (c) {
+            case '"' -> text.append("\\\"");
+            case '\\' -> text.append("\\\\");
+            case 7 -> text.append("\\a");
+            case '\b' -> text.append("\\b");
+            case '\f' -> text.append("\\f");
+            case '\n' -> text.append("\\n");
+            case '\r' -> text.append("\\r");
+            case '\t' -> text.append("\\t");
+            case 11 -> text.append("\\v");
+            default -> {
+                if (c < 0x20 || c == 0x7f) text.append(String.format(Locale.ROOT, "\\x%02x", c));
+                else if (Character.isISOControl(c)) text.append(String.format(Locale.ROOT, "\\u%04x", c));
+                else text.appendCodePoint(c);
+            }
+        }
+    }
+
+    /** The bytes in the form of {@code --hex}: {@code \x66\x6f}. */
+    static String hex(ByteString bytes) {
+        var text = new StringBuilder();
+        for (byte b : bytes) text.append(String.format(Locale.ROOT, "\\x%02x", b));
+        return text.toString();
+    }
+
+    /** The words of a line, without their quotes. */
+    static List<String> words(String line) {
+        var words = new ArrayList<String>();
+        var matcher = WORD.matcher(line);
+        while (matcher.find()) {
+            var word = matcher.group();
+            if (word.startsWith("'")) words.add(word.substring(1, word.length() - 1));
+            else words.add(word.startsWith("\"") ? unquoted(word) : word);
+        }
+        return words;
+    }
+
+    /** Removes double quotes and escapes. */
+    static String unquoted(String quoted) {
+        var bytes = new ByteArrayOutputStream();
+        var text = quoted.substring(1, quoted.length() - 1);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c != '\\') {
+                int end = Character.isHighSurrogate(c) ? i + 2 : i + 1;
+                bytes.writeBytes(text.substring(i, end).getBytes(StandardCharsets.UTF_8));
+                i = end - 1;
+                continue;
+            }
+            if (++i == text.length()) throw new Failure(3, "invalid syntax: " + quoted);
+            char escaped = text.charAt(i);
+            int plain = "abfnrtv\\\"'".indexOf(escaped);
+            if (plain >= 0) {
+                bytes.write("\u0007\b\f\n\r\t\u000b\\\"'".charAt(plain));
+            } else if (escaped == 'x' && i + 2 < text.length()) {
+                bytes.write(Integer.parseInt(text, i + 1, i + 3, 16));
+                i += 2;
+            } else {
+                throw new Failure(3, "invalid syntax: " + quoted);
+            }
+        }
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Writes a duration, e.g. {@code 1.5s}, {@code 2.887ms}, {@code 1m2s}. */
+    static String duration(long nanos) {
+        if (nanos == 0) return "0s";
+        if (nanos < 1_000) return nanos + "ns";
+        if (nanos < 1_000_000) return number(nanos / 1e3) + "µs";
+        if (nanos < 1_000_000_000) return number(nanos / 1e6) + "ms";
+        long minutes = nanos / 60_000_000_000L;
+        var seconds = number(nanos % 60_000_000_000L / 1e9) + "s";
+        if (minutes == 0) return seconds;
+        return (minutes >= 60 ? minutes / 60 + "h" : "") + minutes % 60 + "m" + seconds;
+    }
+
+    private static String number(double value) {
+        return new java.math.BigDecimal(value)
+                .setScale(9, java.math.RoundingMode.HALF_UP)
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+
+    /** Reads e.g. {@code 5s}, {@code 1m30s}, {@code 500ms}. */
+    static Duration duration(String flag, String text) {
+        double nanos = 0;
+        var matcher = DURATION_PART.matcher(text);
+        int end = 0;
+        while (matcher.find() && matcher.start() == end) {
+            double unit =
+                    switch (matcher.group(2)) {
+                        case "h" -> 3600e9;
+                        case "m" -> 60e9;
+                        case "s" -> 1e9;
+                        case "ms" -> 1e6;
+                        case "ns" -> 1;
+                        default -> 1e3;
+                    };
+            nanos += Double.parseDouble(matcher.group(1)) * unit;
+            end = matcher.end();
+        }
+        if (!text.equals("0") && (end != text.length() || end == 0)) {
+            throw Failure.error("invalid argument \"" + text + "\" for \"--" + flag
+                    + "\" flag: time: invalid duration \"" + text + "\", use e.g. 5s or 1m30s");
+        }
+        return Duration.ofNanos((long) nanos);
+    }
+
+    /** Reads a number, or fails with Go's error text. */
+    static long number(String text, int base, boolean signed, String prefix, String suffix, int exitCode) {
+        try {
+            return signed ? Long.parseLong(text, base) : Long.parseUnsignedLong(text, base);
+        } catch (NumberFormatException e) {
+            throw new Failure(
+                    exitCode,
+                    prefix + "strconv.Parse" + (signed ? "Int" : "Uint") + ": parsing \"" + text + "\": invalid syntax"
+                            + suffix);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.Failure;
+import io.actd.cli.rpc.Remote;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+
+/** A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. */
+final class Session {
+    private final Remote remote;
+    private final long lease;
+    /** Renews the lease, and ends when the lease has ended. */
+    private final Thread renewing;
+
+    Session(Remote remote, long ttlSeconds) {
+        this.remote = remote;
+        var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+        this.lease = remote.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
+        this.renewing = new Thread(() -> renew(ttlSeconds), "lease");
+        renewing.setDaemon(true);
+        renewing.start();
+    }
+
+    private void renew(long ttlSeconds) {
+        var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        try (var own = new Remote(remote.settings());
+                var stream = own.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
+            while (true) {
+                stream.send(request, false);
+                var answer = stream.next(ttlSeconds * 1_000_000_000);
+                if (answer == null || answer.getTTL() <= 0) break;
+                Thread.sleep(Math.max(1, answer.getTTL() * 1000 / 3));
+            }
+        } catch (RuntimeException | InterruptedException e) {
+            // the lease is no longer renewed, so this thread ends
+        }
+    }
+
+    long lease() {
+        return lease;
+    }
+
+    /** Reads a key of this session. Fails if it was deleted. */
+    RangeResponse read(ByteString key) {
+        var response = remote.call(
+                KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
+        if (response.getKvsCount() == 0) throw Failure.error("mutex: session is expired");
+        return response;
+    }
+
+    /** Waits until the lease is no longer renewed. */
+    void awaitExpiry() {
+        try {
+            renewing.join();
+        } catch (InterruptedException e) {
+            throw Failure.error("interrupted");
+        }
+    }
+
+    /** Revokes the lease, which deletes its keys, over another connection. */
+    void closeBy(Remote other) {
+        var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        other.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
+    }
+}

@@ -1,0 +1,70 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.Completion;
+import io.actd.cli.common.Failure;
+import io.actd.cli.common.Help;
+import io.actd.cli.common.Manual;
+import io.actd.cli.common.Runner;
+import io.actd.cli.common.Version;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The tool for files of members and snapshots, as {@code etcdutl} (spec ctl.md §8). */
+@Command(
+        name = "actdutl",
+        description = "Works on the files of members and snapshots, of actd and of etcd. No server is needed.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            SnapshotCommand.class,
+            ImportCommand.class,
+            ExportCommand.class,
+            BackupCommands.class,
+            HashKvCommand.class,
+            DefragCommand.class,
+            MigrateCommand.class,
+            Version.class,
+            Completion.class,
+            Help.class,
+            Manual.class
+        })
+public final class Actdutl implements Runnable {
+    @Option(
+            names = {"-w", "--write-out"},
+            paramLabel = "FORMAT",
+            defaultValue = "simple",
+            scope = ScopeType.INHERIT,
+            description = "fields, json, simple or table (default ${DEFAULT-VALUE})")
+    String writeOut = "simple";
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "shows this help")
+    boolean help;
+
+    @picocli.CommandLine.Spec
+    picocli.CommandLine.Model.@org.jspecify.annotations.Nullable CommandSpec spec;
+
+    @Override
+    public void run() {
+        if (spec != null) spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    /** Returns the text for {@code format}. */
+    static String formatted(String format, String simple, String json, String fields, String table) {
+        return switch (format) {
+            case "simple" -> simple + "\n";
+            case "json" -> json + "\n";
+            case "fields" -> fields;
+            case "table" -> table;
+            case "protobuf" -> throw new Failure(Failure.BAD_VALUE, "protobuf not supported as output format");
+            default -> throw new Failure(Failure.BAD_VALUE, "unsupported output format");
+        };
+    }
+
+    public static void main(String[] args) {
+        System.exit(Runner.run(new Actdutl(), args));
+    }
+}

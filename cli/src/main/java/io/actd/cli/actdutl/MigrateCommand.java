@@ -1,0 +1,46 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.Failure;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code migrate}: exists for scripts that call it before they change the version of etcd (spec ctl.md §8). */
+@Command(name = "migrate", description = "Does nothing: all versions of actd read the same files.")
+final class MigrateCommand implements Runnable {
+    /** The version of the rows that actd writes. */
+    private static final String VERSION = "3.7";
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", required = true, description = "the data directory of actd")
+    @Nullable
+    Path dataDir;
+
+    @Option(names = "--target-version", paramLabel = "X.Y", required = true, description = "the version wanted")
+    String target = "";
+
+    @Option(names = "--force", description = "has no effect")
+    boolean force;
+
+    @Override
+    public void run() {
+        new StoppedMember(Objects.requireNonNull(dataDir), null).log();
+        if (!target.matches("[0-9]+\\.[0-9]+")) {
+            throw Failure.error("wrong target version format, expected \"X.Y\", got \"" + target + "\"");
+        }
+        if (!target.equals(VERSION)) {
+            throw Failure.error("the files of actd are the same in all its versions, and no etcd reads them: for etcd "
+                    + target + " use \"actdutl export\", and then \"etcdutl migrate\"");
+        }
+        var err = Objects.requireNonNull(spec).commandLine().getErr();
+        err.println("storage version is up to date: " + VERSION);
+        err.flush();
+    }
+}

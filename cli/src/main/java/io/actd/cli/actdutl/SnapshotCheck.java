@@ -1,0 +1,26 @@
+package io.actd.cli.actdutl;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Checks snapshots by reading them to their end. */
+public final class SnapshotCheck {
+    private SnapshotCheck() {}
+
+    /**
+     * Checks the checksum and every page, and returns the revision of the store.
+     *
+     * @throws IOException or {@link io.actd.cli.common.Failure} if the snapshot is damaged
+     */
+    public static long revision(Path snapshot) throws IOException {
+        StoreFile.checked(snapshot, true);
+        var revision = new long[] {1};
+        try (var store = StoreFile.open(snapshot)) {
+            store.read(
+                    "checking",
+                    (bucket, key, value) ->
+                            revision[0] = Math.max(revision[0], Restoration.revision(bucket, key, value)));
+        }
+        return revision[0];
+    }
+}

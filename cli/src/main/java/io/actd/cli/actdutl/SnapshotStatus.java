@@ -1,0 +1,55 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.Sizes;
+import io.actd.cli.common.Table;
+import io.actd.persistence.mvcc.RevisionRows;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/** The output of {@code snapshot status} (spec FM-74). */
+record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String version) {
+    static SnapshotStatus of(Path path) throws IOException {
+        try (var store = StoreFile.open(path)) {
+            var crc = new CRC32C();
+            var keys = new KeySet();
+            var revision = new long[1];
+            var version = new String[] {""};
+            // The hash also covers buckets that are empty or unknown to actd.
+            for (var name : store.file().buckets()) {
+                crc.update(name.getBytes(StandardCharsets.UTF_8));
+                boolean revisions = name.equals("key");
+                boolean meta = name.equals("meta");
+                store.file().read(name, (key, value) -> {
+                    crc.update(key);
+                    crc.update(value);
+                    if (revisions) {
+                        revision[0] = RevisionRows.main(key);
+                        if (RevisionRows.isTombstone(key)) keys.remove(RevisionRows.userKey(value));
+                        else keys.add(RevisionRows.userKey(value));
+                    } else if (meta && new String(key, StandardCharsets.UTF_8).equals("storageVersion")) {
+                        version[0] = new String(value, StandardCharsets.UTF_8);
+                    }
+                });
+            }
+            return new SnapshotStatus(
+                    crc.getValue(), revision[0], keys.size(), store.file().sizeBytes(), version[0]);
+        }
+    }
+
+    String text(String format) {
+        var hex = Long.toHexString(hash);
+        var size = Sizes.text(sizeBytes);
+        return Actdutl.formatted(
+                format,
+                String.join(", ", hex, "" + revision, "" + keys, size, version),
+                "{\"hash\":" + hash + ",\"revision\":" + revision + ",\"totalKey\":" + keys + ",\"totalSize\":"
+                        + sizeBytes + (version.isEmpty() ? "" : ",\"version\":\"" + version + "\"") + "}",
+                "\"Hash\" : " + hash + "\n\"Revision\" : " + revision + "\n\"Keys\" : " + keys + "\n\"Size\" : "
+                        + sizeBytes + "\n\"Version\" : " + version + "\n",
+                new Table("hash", "revision", "total keys", "total size", "version")
+                        .row(hex, "" + revision, "" + keys, size, version)
+                        .toString());
+    }
+}

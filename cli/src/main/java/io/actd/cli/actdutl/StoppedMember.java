@@ -1,0 +1,48 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.backend.Engine;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.cli.common.Failure;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalDamaged;
+import io.actd.persistence.wal.WalFailed;
+import io.actd.persistence.wal.WalRecovery;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a member of actd that does not run.
+ *
+ * @param walDir null if it is within the data directory
+ */
+record StoppedMember(Path dataDir, @Nullable Path walDir) {
+    WalRecovery log() {
+        var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
+        if (!Files.isDirectory(wal)) {
+            throw Failure.error(wal + " is not there: " + dataDir + " is no data directory of actd");
+        }
+        if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
+            throw Failure.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
+        }
+        try {
+            return Wal.read(NewDataDir.ENVIRONMENT.disk(), wal);
+        } catch (WalDamaged | WalFailed e) {
+            throw Failure.error(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Opens the member's store. The caller closes it. */
+    Backend open(WalRecovery log) {
+        var snap = dataDir.resolve("member").resolve("snap");
+        try {
+            return new StoreDirectories(Engine.NATIVE, NewDataDir.ENVIRONMENT, snap)
+                    .openFor(log)
+                    .engine();
+        } catch (UncheckedIOException e) {
+            throw Failure.error(e.getMessage() + ": if the member runs, stop it first, or use actdctl");
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.bbolt.BoltFile;
+import io.actd.cli.common.Failure;
+import io.actd.cli.common.Progress;
+import io.actd.persistence.backend.Bucket;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+
+/** A store in etcd's format: a snapshot, or the {@code db} of a member. */
+record StoreFile(BoltFile file) implements Closeable {
+    private static final int SHA256_BYTES = 32;
+    private static final int SECTOR_BYTES = 512;
+    private static final int READ_BYTES = 256 << 10;
+
+    /** Receives the rows in the order of the file. */
+    @FunctionalInterface
+    interface Rows {
+        void row(Bucket bucket, byte[] key, byte[] value) throws IOException;
+    }
+
+    static StoreFile open(Path path) throws IOException {
+        requireFile(path);
+        var file = BoltFile.open(path);
+        boolean hasMeta = false;
+        for (var bucket : file.buckets()) hasMeta |= bucket.equals("meta");
+        if (!hasMeta) {
+            file.close();
+            throw Failure.error(path + " is a file of bbolt, but no store of etcd: there is no bucket \"meta\"");
+        }
+        return new StoreFile(file);
+    }
+
+    private static void requireFile(Path path) {
+        if (Files.isDirectory(path)) {
+            throw Failure.error(path + " is a directory: name a snapshot, or the file member/snap/db of etcd");
+        }
+    }
+
+    /**
+     * Computes the SHA-256 of a snapshot, and compares it with that at the file's end (spec FM-80).
+     *
+     * @param check false to accept a file with a wrong checksum or none
+     */
+    static byte[] checked(Path path, boolean check) throws IOException {
+        requireFile(path);
+        try (var file = FileChannel.open(path)) {
+            boolean signed = file.size() % SECTOR_BYTES == SHA256_BYTES;
+            if (!signed && check) {
+                throw Failure.error("snapshot missing hash but --skip-hash-check=false: " + path
+                        + " is cut off, or was copied from a data directory");
+            }
+            long end = signed ? file.size() - SHA256_BYTES : file.size();
+            var digest = MessageDigest.getInstance("SHA-256");
+            var buffer = ByteBuffer.allocate(READ_BYTES);
+            for (long at = 0; at < end; ) {
+                buffer.clear().limit((int) Math.min(buffer.capacity(), end - at));
+                int some = file.read(buffer, at);
+                if (some < 0) throw Failure.error(path + " became shorter while it was read");
+                digest.update(buffer.flip());
+                at += some;
+            }
+            var sha256 = digest.digest();
+            if (!check) return sha256;
+            var expected = ByteBuffer.allocate(SHA256_BYTES);
+            while (expected.hasRemaining() && file.read(expected, end + expected.position()) >= 0) {}
+            if (!Arrays.equals(expected.array(), sha256)) {
+                throw Failure.error("expected sha256 " + text(expected.array()) + ", got " + text(sha256) + ": " + path
+                        + " is cut off or was changed");
+            }
+            return sha256;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The bytes in the form in which Go prints them. */
+    private static String text(byte[] bytes) {
+        var text = new StringBuilder("[");
+        for (byte b : bytes) text.append(text.length() == 1 ? "" : " ").append(b & 0xff);
+        return text.append(']').toString();
+    }
+
+    /** Reads all rows of etcd's buckets, in order. */
+    void read(String progressLabel, Rows rows) throws IOException {
+        try (var progress = new Progress(progressLabel, file.sizeBytes())) {
+            for (var bucket : Bucket.values()) {
+                file.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
+                    rows.row(bucket, key, value);
+                    progress.add(key.length + value.length);
+                });
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

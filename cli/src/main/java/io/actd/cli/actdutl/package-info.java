@@ -1,0 +1,16 @@
+/**
+ * {@code actdutl}: commands on snapshots and on the files of stopped members.
+ *
+ * <pre>
+ *   snapshot restore   snapshot of etcd or actd ──▶ data directory of a new cluster
+ *   backup restore     snapshot and changes     ──▶ the same, as of any moment
+ *   import             data directory of etcd   ──▶ of actd      the member keeps its id
+ *   export             data directory of actd   ──▶ of etcd      the same
+ * </pre>
+ *
+ * Each command copies a store row by row, and writes a log that continues behind it ({@link io.actd.cli.actdutl.NewDataDir}).
+ */
+@NullMarked
+package io.actd.cli.actdutl;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,135 @@
+package io.actd.cli.backup;
+
+import io.actd.cli.common.Failure;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The directory of a backup. The package comment explains the names of its files. */
+public record BackupDirectory(Path path) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX").withZone(ZoneOffset.UTC);
+    private static final Pattern SERIES = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
+    private static final Pattern FILE = Pattern.compile("([0-9]{8}T[0-9]{6}Z)-r([0-9]+)\\.(db|changes)(\\.part)?");
+
+    /** Creates the directory if it is missing, and locks it against other writers until the result is closed. */
+    public Closeable lock() throws IOException {
+        Files.createDirectories(path);
+        var file = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (file.tryLock() != null) return file;
+        } catch (OverlappingFileLockException e) {
+            // this process holds the lock
+        }
+        file.close();
+        throw Failure.error("another backup runs into " + path);
+    }
+
+    /** All series, the oldest first. */
+    public List<Series> series() throws IOException {
+        if (!Files.isDirectory(path)) throw Failure.error(path + ": no such directory");
+        var all = new ArrayList<Series>();
+        for (var directory : list(path)) {
+            var name = directory.getFileName().toString();
+            if (SERIES.matcher(name).matches()) all.add(read(directory, TIME.parse(name, Instant::from)));
+        }
+        return all;
+    }
+
+    private static Series read(Path directory, Instant begun) throws IOException {
+        var snapshots = new ArrayList<SavedSnapshot>();
+        var changes = new ArrayList<ChangeFile>();
+        for (var file : list(directory)) {
+            var name = FILE.matcher(file.getFileName().toString());
+            if (!name.matches()) continue;
+            var time = TIME.parse(name.group(1), Instant::from);
+            long revision = Long.parseLong(name.group(2));
+            boolean whole = name.group(4) == null;
+            if (name.group(3).equals("changes")) changes.add(new ChangeFile(file, time, revision, whole));
+            else if (whole) snapshots.add(new SavedSnapshot(file, time, revision));
+        }
+        snapshots.sort(Comparator.comparing(SavedSnapshot::time).thenComparing(SavedSnapshot::revision));
+        changes.sort(Comparator.comparing(ChangeFile::time).thenComparing(ChangeFile::firstRevision));
+        return new Series(directory, begun, snapshots, changes);
+    }
+
+    /** The files of a directory, by name. The names of series begin with the time, so they come by time. */
+    private static List<Path> list(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.sorted(Comparator.comparing(file -> file.getFileName().toString()))
+                    .toList();
+        }
+    }
+
+    /** Begins a series. */
+    public Series begin(Instant now) throws IOException {
+        var begun = now.truncatedTo(ChronoUnit.SECONDS);
+        while (Files.exists(path.resolve(TIME.format(begun)))) begun = begun.plusSeconds(1);
+        var directory = Files.createDirectory(path.resolve(TIME.format(begun)));
+        sync(path);
+        return new Series(directory, begun, List.of(), List.of());
+    }
+
+    /** Begins a file of changes. */
+    public static ChangeWriter changes(Series series, Instant now, long firstRevision) throws IOException {
+        var time = now.truncatedTo(ChronoUnit.SECONDS);
+        var same = "-r" + firstRevision + ".changes";
+        // If the server went away at once, a file without changes has this name already.
+        while (Files.exists(series.directory().resolve(TIME.format(time) + same))) time = time.plusSeconds(1);
+        var part = series.directory().resolve(TIME.format(time) + same + ChangeFile.PART);
+        return ChangeWriter.create(new ChangeFile(part, time, firstRevision, false));
+    }
+
+    /** The file for a snapshot that is not complete yet. */
+    public Path newSnapshot() {
+        return path.resolve("snapshot" + ChangeFile.PART);
+    }
+
+    /** Renames the complete and durable {@link #newSnapshot} into the series. */
+    public void adopt(Series series, Instant time, long revision) throws IOException {
+        var name = TIME.format(time) + "-r" + revision + ".db";
+        Files.move(newSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        sync(series.directory());
+    }
+
+    /** Finishes files that a killed process left unfinished. */
+    public void finishLeft() throws IOException {
+        Files.deleteIfExists(newSnapshot());
+        for (var one : series()) {
+            for (var file : one.changes()) {
+                if (!file.isFinished()) ChangeWriter.finishLeft(file);
+            }
+        }
+    }
+
+    /** Deletes files, and series that are empty then. */
+    public void delete(List<Path> files) throws IOException {
+        for (var file : files) Files.deleteIfExists(file);
+        for (var one : series()) {
+            if (one.snapshots().isEmpty()
+                    && one.changes().isEmpty()
+                    && list(one.directory()).isEmpty()) {
+                Files.delete(one.directory());
+            }
+        }
+    }
+
+    static void sync(Path directory) throws IOException {
+        try (var opened = FileChannel.open(directory)) {
+            opened.force(true);
+        }
+    }
+}

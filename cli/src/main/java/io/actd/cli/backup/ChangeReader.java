@@ -1,0 +1,85 @@
+package io.actd.cli.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a file of changes. If the file is not finished, an incomplete record at its end is ignored. For one thread. */
+final class ChangeReader implements AutoCloseable {
+    private final ChangeFile file;
+    private final long fileBytes;
+    private final DataInputStream in;
+    private final CRC32C crc = new CRC32C();
+    private long readBytes;
+    private boolean ended;
+
+    ChangeReader(ChangeFile listed) throws IOException {
+        // The recorder may have finished the file, and so renamed it, since it was listed.
+        this.file = listed.isFinished() || Files.exists(listed.path()) ? listed : listed.finished();
+        this.fileBytes = Files.size(file.path());
+        this.in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file.path()), 1 << 16));
+        var magic = in.readNBytes(ChangeRecord.MAGIC.length);
+        if (Arrays.equals(magic, ChangeRecord.MAGIC)) {
+            crc.update(magic);
+            readBytes = magic.length;
+        } else {
+            ended = true;
+            if (file.isFinished()) {
+                close();
+                throw new IOException(file.path() + " is no file of changes, or of a later version");
+            }
+        }
+    }
+
+    /** The next record; null after the last record. */
+    @Nullable
+    ChangeRecord next() throws IOException {
+        if (ended) return null;
+        ended = true; // unless a whole record follows
+        try {
+            var head = in.readNBytes(ChangeRecord.HEAD_BYTES);
+            if (head.length < ChangeRecord.HEAD_BYTES) return end("it is cut off");
+            var numbers = ByteBuffer.wrap(head);
+            int messageBytes = numbers.getInt();
+            long recordBytes = (long) ChangeRecord.HEAD_BYTES + messageBytes + ChangeRecord.CHECKSUM_BYTES;
+            if (messageBytes < 0 || readBytes + recordBytes > fileBytes) return end("it is cut off or was changed");
+            var message = in.readNBytes(messageBytes);
+            crc.update(head);
+            crc.update(message);
+            if (in.readInt() != (int) crc.getValue()) return end("it was changed");
+            byte type = numbers.get();
+            if (type == ChangeRecord.END) return null;
+            readBytes += recordBytes;
+            ended = false;
+            return new ChangeRecord(numbers.getLong(), ChangeRecord.parse(type, message));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException(file.path() + ", byte " + readBytes + ": " + e.getMessage(), e);
+        }
+    }
+
+    private @Nullable ChangeRecord end(String reason) throws IOException {
+        if (file.isFinished()) throw new IOException(file.path() + " is damaged at byte " + readBytes + ": " + reason);
+        return null;
+    }
+
+    /** The bytes up to the end of the last whole record; 0 if not even the file's head is there. */
+    long readBytes() {
+        return readBytes;
+    }
+
+    /** The checksum of these bytes. It is not valid after a damaged record. */
+    CRC32C crc() {
+        return crc;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

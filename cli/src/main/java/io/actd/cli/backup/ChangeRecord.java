@@ -1,0 +1,38 @@
+package io.actd.cli.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.WatchResponse;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * An answer of the server, with the time at which it came.
+ *
+ * @param millis since 1970
+ */
+public record ChangeRecord(long millis, Message message) {
+    static final byte[] MAGIC = "actdchg1".getBytes(StandardCharsets.US_ASCII);
+    static final int HEAD_BYTES = 13;
+    static final int CHECKSUM_BYTES = 4;
+    static final byte END = 0;
+
+    static byte type(Message message) {
+        return switch (message) {
+            case WatchResponse changes -> 1;
+            case HashKVResponse hash -> 2;
+            case LeaseTimeToLiveResponse lease -> 3;
+            default -> throw new IllegalArgumentException("not for backups: " + message.getClass());
+        };
+    }
+
+    static Message parse(byte type, byte[] message) throws InvalidProtocolBufferException {
+        return switch (type) {
+            case 1 -> WatchResponse.parseFrom(message);
+            case 2 -> HashKVResponse.parseFrom(message);
+            case 3 -> LeaseTimeToLiveResponse.parseFrom(message);
+            default -> throw new InvalidProtocolBufferException("records of type " + type + " are of a later version");
+        };
+    }
+}

@@ -1,0 +1,118 @@
+package io.actd.cli.backup;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a file of changes. The file has a temporary name until it is finished and was read again to check it. If the process is
+ * killed before, all records that were forced to disk can be read. For one thread.
+ */
+public final class ChangeWriter implements AutoCloseable {
+    private static final Set<StandardOpenOption> NEW = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+
+    private final ChangeFile file;
+    private final FileChannel channel;
+    private final CRC32C crc;
+    private long bytes;
+
+    /** @param crc checksum of the file's first {@code bytes} bytes */
+    private ChangeWriter(ChangeFile file, FileChannel channel, CRC32C crc, long bytes) {
+        this.file = file;
+        this.channel = channel;
+        this.crc = crc;
+        this.bytes = bytes;
+    }
+
+    /** @param file not finished */
+    static ChangeWriter create(ChangeFile file) throws IOException {
+        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        var writer = new ChangeWriter(file, FileChannel.open(file.path(), NEW, ownerOnly), new CRC32C(), 0);
+        writer.crc.update(ChangeRecord.MAGIC);
+        writer.write(ByteBuffer.wrap(ChangeRecord.MAGIC));
+        BackupDirectory.sync(file.path().resolveSibling("."));
+        return writer;
+    }
+
+    /** Finishes a file that a killed process left, without its incomplete last record. */
+    static void finishLeft(ChangeFile left) throws IOException {
+        long whole = readAll(left).readBytes();
+        if (whole == 0) {
+            Files.delete(left.path());
+            return;
+        }
+        try (var channel = FileChannel.open(left.path(), StandardOpenOption.WRITE)) {
+            channel.truncate(whole).position(whole);
+            new ChangeWriter(left, channel, readAll(left).crc(), whole)
+                    .finish(left.time().toEpochMilli());
+        }
+    }
+
+    private static ChangeReader readAll(ChangeFile file) throws IOException {
+        try (var reader = new ChangeReader(file)) {
+            while (reader.next() != null) {}
+            return reader;
+        }
+    }
+
+    /** Adds a record. It is durable only after {@link #force}. */
+    public void append(ChangeRecord record) throws IOException {
+        append(ChangeRecord.type(record.message()), record.millis(), record.message());
+    }
+
+    private void append(byte type, long millis, @Nullable Message message) throws IOException {
+        int messageBytes = message == null ? 0 : message.getSerializedSize();
+        int checked = ChangeRecord.HEAD_BYTES + messageBytes;
+        var record = new byte[checked + ChangeRecord.CHECKSUM_BYTES];
+        var buffer = ByteBuffer.wrap(record).putInt(messageBytes).put(type).putLong(millis);
+        if (message != null) {
+            message.writeTo(CodedOutputStream.newInstance(record, ChangeRecord.HEAD_BYTES, messageBytes));
+        }
+        crc.update(record, 0, checked);
+        buffer.putInt(checked, (int) crc.getValue());
+        write(buffer.rewind());
+    }
+
+    private void write(ByteBuffer some) throws IOException {
+        int length = some.remaining();
+        try {
+            while (some.hasRemaining()) channel.write(some);
+        } catch (IOException e) {
+            throw new IOException(file.path() + ": " + e.getMessage(), e);
+        }
+        bytes += length;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Makes all records durable. */
+    public void force() throws IOException {
+        channel.force(false);
+    }
+
+    /** Ends the file, reads it again to check it, and gives it its final name. */
+    public void finish(long millis) throws IOException {
+        append(ChangeRecord.END, millis, null);
+        channel.force(true);
+        var finished = file.finished();
+        readAll(new ChangeFile(file.path(), file.time(), file.firstRevision(), true));
+        Files.move(file.path(), finished.path(), StandardCopyOption.ATOMIC_MOVE);
+        BackupDirectory.sync(file.path().resolveSibling("."));
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,59 @@
+package io.actd.cli.common;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A table in a box, as {@code -w table} prints it since etcd 3.7. */
+public final class Table {
+    private final List<List<String>> rows = new ArrayList<>();
+
+    public Table(String... columns) {
+        rows.add(List.of(columns).stream().map(c -> c.toUpperCase(Locale.ROOT)).toList());
+    }
+
+    /** One cell for each column. */
+    public Table row(String... cells) {
+        rows.add(List.of(cells));
+        return this;
+    }
+
+    @Override
+    public String toString() {
+        int columns = rows.getFirst().size();
+        int[] widths = new int[columns];
+        for (var row : rows) {
+            for (int i = 0; i < columns; i++) widths[i] = Math.max(widths[i], length(row.get(i)));
+        }
+        var text = new StringBuilder(line("┌", "┬", "┐", widths));
+        for (int r = 0; r < rows.size(); r++) {
+            var row = rows.get(r);
+            boolean head = r == 0;
+            text.append(joined("│", "│", "│", columns, i -> " " + cell(row.get(i), widths[i], head) + " "));
+            if (head) text.append(line("├", "┼", "┤", widths));
+        }
+        return text.append(line("└", "┴", "┘", widths)).toString();
+    }
+
+    private static String line(String left, String middle, String right, int[] widths) {
+        return joined(left, middle, right, widths.length, i -> "─".repeat(widths[i] + 2));
+    }
+
+    private static String joined(String left, String middle, String right, int columns, IntFunction<String> cell) {
+        return IntStream.range(0, columns).mapToObj(cell).collect(Collectors.joining(middle, left, right + "\n"));
+    }
+
+    /** Centres the heads and aligns all other cells to the right. */
+    private static String cell(String text, int width, boolean head) {
+        int space = width - length(text);
+        int before = head ? space / 2 : space;
+        return " ".repeat(before) + text + " ".repeat(space - before);
+    }
+
+    private static int length(String text) {
+        return text.codePointCount(0, text.length());
+    }
+}

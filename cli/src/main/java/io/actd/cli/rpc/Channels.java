@@ -1,0 +1,102 @@
+package io.actd.cli.rpc;
+
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.StatusRequest;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/** Opens gRPC channels to {@code http://host:port}, {@code https://host:port} and {@code unix://path}. */
+final class Channels {
+    /** Bounds the unread responses of a call. */
+    private static final int WINDOW_BYTES = 8 << 20;
+
+    /** Commands report failures themselves. The field keeps the logger, and so its level, alive. */
+    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+
+    static {
+        GRPC_LOG.setLevel(Level.OFF);
+    }
+
+    private static final EventLoopGroup EVENT_LOOP = new MultiThreadIoEventLoopGroup(
+            1, Thread.ofPlatform().daemon().name("grpc").factory(), NioIoHandler.newFactory());
+
+    private Channels() {}
+
+    /**
+     * Returns a channel that is connected.
+     *
+     * @throws IOException if the first attempt to connect fails or times out
+     */
+    static ManagedChannel connect(URI endpoint, Trust trust, long timeoutNanos)
+            throws IOException, InterruptedException {
+        var builder = builder(endpoint)
+                .eventLoopGroup(EVENT_LOOP)
+                .directExecutor()
+                .disableRetry()
+                .userAgent("actdctl")
+                .flowControlWindow(WINDOW_BYTES)
+                .maxInboundMessageSize(Integer.MAX_VALUE);
+        if ("https".equals(endpoint.getScheme())) builder.sslContext(trust.context());
+        else builder.usePlaintext();
+        var channel = builder.build();
+        try {
+            awaitReady(channel, timeoutNanos);
+            return channel;
+        } catch (IOException | InterruptedException e) {
+            channel.shutdownNow();
+            throw e;
+        }
+    }
+
+    private static NettyChannelBuilder builder(URI endpoint) throws UnknownHostException {
+        if ("unix".equals(endpoint.getScheme())) {
+            var path = endpoint.getSchemeSpecificPart().replaceFirst("^//", "");
+            return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path))
+                    .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                    .overrideAuthority("localhost");
+        }
+        var address = new InetSocketAddress(endpoint.getHost(), endpoint.getPort());
+        if (address.isUnresolved()) throw new UnknownHostException("unknown host");
+        return NettyChannelBuilder.forAddress(address).channelType(NioSocketChannel.class);
+    }
+
+    private static void awaitReady(ManagedChannel channel, long timeoutNanos) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeoutNanos;
+        for (var state = channel.getState(true); state != ConnectivityState.READY; state = channel.getState(true)) {
+            long left = deadline - System.nanoTime();
+            if (state == ConnectivityState.TRANSIENT_FAILURE) throw failure(channel);
+            var changed = new CountDownLatch(1);
+            channel.notifyWhenStateChanged(state, changed::countDown);
+            if (!changed.await(left, TimeUnit.NANOSECONDS)) throw new IOException("context deadline exceeded");
+        }
+    }
+
+    /** A channel reveals why it is not connected only in the status of a call. */
+    private static IOException failure(ManagedChannel channel) {
+        try (var call = new RpcStream<>(channel, MaintenanceGrpc.getStatusMethod(), Duration.ZERO, new Metadata())) {
+            call.send(StatusRequest.getDefaultInstance(), true);
+            call.next(TimeUnit.SECONDS.toNanos(1));
+            return new IOException("the connection failed");
+        } catch (RpcException e) {
+            var closed = "the server closed the connection at once: if it speaks TLS, use https:// and --cacert";
+            return new IOException(e.getCause() == null ? closed : e.text(), e.getCause());
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.actd.cli.actdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.node.Actd;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Cases that {@link RecordedCommandsTest} does not cover: long answers, files, and errors with advice. */
+class ActdctlTest {
+    private static Actd server;
+    private static Tool tool;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        server = Server.start(data.resolve("member"));
+        tool = new Tool(server.clientUrls().getFirst());
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @Test
+    void passwords_mayComeFromAScript() {
+        assertEquals(
+                "User ann created\n",
+                tool.runWith("secret\nsecret\n", "user", "add", "ann").out());
+        assertEquals(128, tool.runWith("secret\nother\n", "user", "add", "bob").exitCode());
+        assertEquals(128, tool.runWith("", "user", "add", "bob").exitCode());
+        assertEquals("ann\n", tool.run("user", "list").out());
+    }
+
+    /** The values are longer than the flow-control windows of both sides. */
+    @Test
+    void longValues_goBothWays() {
+        var value = "0123456789".repeat(100_000);
+        assertEquals("OK\n", tool.runWith(value, "put", "long").out());
+        for (int i = 0; i < 12; i++) tool.runWith(value, "put", "long/" + i);
+        assertEquals(value + "\n", tool.run("get", "long", "--print-value-only").out());
+        assertEquals(
+                13 * 1_000_001,
+                tool.run("get", "--prefix", "long", "--print-value-only").out().length());
+        assertEquals(
+                13 * 1_000_001,
+                tool.run("get", "--prefix", "long", "--print-value-only", "--stream")
+                        .out()
+                        .length());
+    }
+
+    @Test
+    void savedSnapshot_isWhole() throws Exception {
+        tool.run("put", "saved", "value");
+        var file = directory.resolve("backup.db");
+        var result = tool.run("snapshot", "save", file.toString());
+        assertEquals("Snapshot saved at " + file + "\nServer version 3.7.0\n", result.out());
+        assertEquals(32, Files.size(file) % 512);
+        assertEquals(
+                "rw-------",
+                java.nio.file.attribute.PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        try (var files = Files.list(directory)) {
+            assertEquals(List.of(file), files.toList());
+        }
+    }
+
+    @Test
+    void history_goesBackToTheBeginning() {
+        for (var value : List.of("one", "two", "three")) tool.run("put", "told", value);
+        assertEquals(
+                "version 3\nthree\nversion 2\ntwo\nversion 1\none\n",
+                tool.run("history", "told").out().replaceAll("revision [0-9]+, ", ""));
+    }
+
+    @Test
+    void diff_showsWhatChanged() {
+        tool.run("put", "d/same", "x");
+        tool.run("put", "d/old", "x");
+        var before = tool.run("put", "d/other", "1", "-w", "fields")
+                .out()
+                .replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1");
+        tool.run("put", "d/other", "2");
+        tool.run("del", "d/old");
+        tool.run("put", "d/new", "x");
+        assertEquals(
+                "+ d/new x\n- d/old x\n- d/other 1\n+ d/other 2\n",
+                tool.run("diff", "d/", "--rev", before).out());
+    }
+
+    @Test
+    void top_countsByPrefix() {
+        for (int i = 0; i < 50; i++) tool.run("put", "top/a/" + i, "value");
+        tool.run("put", "top/b/c/d", "v");
+        tool.run("put", "top/last", "");
+        var lines =
+                tool.run("top", "top/", "--depth", "1", "--once").out().lines().toList();
+        assertTrue(lines.getFirst().contains(" 52 keys, 658 B, 0 writes/s"), lines.getFirst());
+        assertEquals(
+                List.of(
+                        "        50    640 B         0       0 B  top/a/",
+                        "         1     10 B         0       0 B  top/b/"),
+                lines.subList(2, 4));
+        assertTrue(tool.run("top", "top/", "--once", "-w", "json")
+                .out()
+                .contains("\"prefix\":\"top/b/c/\",\"keys\":1,\"bytes\":10,"));
+    }
+
+    /** As with {@code actdctl top | head}. */
+    @Test
+    void closedOutput_isNoError() throws Exception {
+        var pipe = Pipe.open();
+        pipe.source().close();
+        try (var sink = pipe.sink()) {
+            var top = new Actdctl();
+            top.out = Channels.newOutputStream(sink);
+            assertEquals(0, top.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), "top", "--once"));
+        }
+    }
+
+    @Test
+    void lock_isHeldWhileTheCommandRuns() throws Exception {
+        var seen = directory.resolve("seen");
+        assertEquals(
+                0,
+                tool.run("lock", "l", "--", "sh", "-c", "echo $ETCD_LOCK_KEY >" + seen)
+                        .exitCode());
+        assertTrue(Files.readString(seen).matches("l/[0-9a-f]+\n"));
+        assertEquals(3, tool.run("lock", "l", "--", "sh", "-c", "exit 3").exitCode());
+    }
+
+    @Test
+    void lock_waitersKeyIsDeleted_failsAtOnce() throws Exception {
+        tool.run("put", "l2/holder", "");
+        var waiter = new FutureTask<>(() -> tool.run("lock", "l2", "--", "true"));
+        Thread.ofPlatform().daemon().start(waiter);
+        // From "l2/0" to "l2/g": the keys that are named by a lease.
+        var delete = HttpRequest.newBuilder(URI.create(tool.endpoint() + "/v3/kv/deleterange"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"bDIvMA==\",\"range_end\":\"bDIvZw==\"}"))
+                .build();
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            while (!waiter.isDone()
+                    && !http.send(delete, BodyHandlers.ofString()).body().contains("deleted")) {}
+        }
+        assertTrue(waiter.get(30, TimeUnit.SECONDS).err().contains("mutex: session is expired"));
+    }
+
+    @Test
+    void watch_runsACommandForEachChange() throws Exception {
+        var seen = directory.resolve("events");
+        tool.run("put", "watched", "1");
+        var words = new String[] {
+            "watch",
+            "watched",
+            "--rev",
+            "1",
+            "--",
+            "sh",
+            "-c",
+            "echo $ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_VALUE >>" + seen
+        };
+        var watching = new Actdctl();
+        watching.out = java.io.OutputStream.nullOutputStream();
+        var thread = new Thread(() -> watching.execute(Map.of("ETCDCTL_ENDPOINTS", tool.endpoint()), words));
+        thread.setDaemon(true);
+        thread.start();
+        tool.run("del", "watched");
+        CompletableFuture.runAsync(() -> {
+                    while (!read(seen).equals("\"PUT\" \"1\"\n\"DELETE\" \"\"\n")) LockSupport.parkNanos(1_000_000);
+                })
+                .get(30, TimeUnit.SECONDS);
+        thread.interrupt();
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.exists(file) ? Files.readString(file) : "";
+        } catch (java.io.IOException e) {
+            return "";
+        }
+    }
+
+    @Test
+    void errors_sayWhatToTry() {
+        var nobody = new Tool("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
+        assertEquals(1, nobody.exitCode());
+        assertTrue(nobody.err().contains("nobody listens there"), nobody.err());
+        var secure = new Tool(tool.endpoint().replace("http:", "https:")).run("get", "a", "--dial-timeout", "10m");
+        assertTrue(secure.err().contains("use http://"), secure.err());
+    }
+
+    @Test
+    void diffWithoutRevision_namesTheFlag() {
+        assertTrue(tool.run("diff", "d/").err().contains("diff needs --rev"));
+        assertTrue(tool.run("diff", "d/", "--rev").err().contains("flag needs an argument: --rev"));
+    }
+
+    @Test
+    void flagAndVariable_areNotSaidTwice() {
+        assertEquals(1, tool.run("get", "a", "--endpoints", "127.0.0.1:2379").exitCode());
+    }
+
+    @Test
+    void bytesThatAreNoText_arriveAsTheyAre() {
+        assertEquals(ByteString.copyFrom(new byte[] {'a', (byte) 0xff}), Words.bytes("a\udcff"));
+        assertEquals(ByteString.copyFromUtf8("ключ \ud83d\ude00"), Words.bytes("ключ \ud83d\ude00"));
+    }
+}

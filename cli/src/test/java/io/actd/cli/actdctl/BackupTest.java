@@ -1,0 +1,394 @@
+package io.actd.cli.actdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.ForgedChanges;
+import io.actd.cli.common.Moment;
+import io.actd.cli.common.Runner;
+import io.actd.cli.actdutl.Actdutl;
+import io.actd.cli.rpc.Remote;
+import io.actd.cli.rpc.Trust;
+import io.actd.node.Actd;
+import io.actd.protocol.api.WatchResponse;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** A continuous backup of a real member, and members that start from it. */
+class BackupTest {
+    @TempDir
+    Path directory;
+
+    private String peerUrl;
+    private Actd server;
+    private Tool tool;
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private Recorder recorder;
+    private FutureTask<Void> running;
+
+    @BeforeEach
+    void start() throws Exception {
+        peerUrl = Server.peerUrl();
+        server = Server.start(directory.resolve("member"), "http://127.0.0.1:0", peerUrl);
+        tool = new Tool(server.clientUrls().getFirst());
+    }
+
+    @AfterEach
+    void stop() {
+        if (recorder != null) recorder.stop();
+        server.close();
+    }
+
+    private Path backup() {
+        return directory.resolve("backup");
+    }
+
+    private void save(Duration snapshotEvery) {
+        var settings = new Remote.Settings(
+                List.of(URI.create(tool.endpoint())),
+                new Trust(null, null, null, false),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(20),
+                "",
+                "",
+                "");
+        recorder = new Recorder(settings, new BackupDirectory(backup()), snapshotEvery, null, log::add);
+        // On its own thread, because the server needs the common pool.
+        running = new FutureTask<>(() -> {
+            recorder.run();
+            return null;
+        });
+        new Thread(running).start();
+    }
+
+    private void await(java.util.function.BooleanSupplier condition) throws Exception {
+        var deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!condition.getAsBoolean()) {
+            if (running.isDone()) running.get();
+            assertTrue(System.nanoTime() < deadline, () -> log + "\n" + utl("backup", "list", backup()));
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+    }
+
+    private void awaitSaved(long revision) throws Exception {
+        await(() -> lastSaved() >= revision);
+    }
+
+    private long lastSaved() {
+        try {
+            var all = new BackupDirectory(backup()).series();
+            if (all.isEmpty() || all.getLast().snapshots().isEmpty()) return 0;
+            try (var reader = all.getLast().readLast()) {
+                return reader == null ? 0 : reader.revisions().whole();
+            }
+        } catch (IOException | RuntimeException e) {
+            return 0; // the file does not exist yet, or was just renamed
+        }
+    }
+
+    private long lastSnapshot() {
+        try {
+            return new BackupDirectory(backup())
+                    .series()
+                    .getLast()
+                    .snapshots()
+                    .getLast()
+                    .revision();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void endBackup() throws Exception {
+        recorder.stop();
+        running.get(30, TimeUnit.SECONDS);
+    }
+
+    private static String utl(Object... words) {
+        var out = new StringWriter();
+        var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
+        int code = Runner.run(line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+        return code + " " + out;
+    }
+
+    private long put(String key, String value, String... more) {
+        var words = new ArrayList<>(List.of("put", key, value, "-w", "fields"));
+        words.addAll(List.of(more));
+        var out = tool.run(words.toArray(String[]::new)).out();
+        return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
+    }
+
+    /** All keys with their values, revisions and versions. */
+    private static String pairs(Tool of, long revision) {
+        return of.run("get", "", "--prefix", "-w", "json", "--rev", Long.toString(revision))
+                .out()
+                .replaceFirst(".*?\"kvs\"", "");
+    }
+
+    private Actd restored(String name, String clientUrl, String peerUrl, Object... at) throws Exception {
+        var dataDir = directory.resolve(name);
+        var words = new ArrayList<Object>(List.of("backup", "restore", backup(), "--data-dir", dataDir));
+        words.addAll(List.of("--initial-cluster", "default=" + peerUrl, "--initial-advertise-peer-urls", peerUrl));
+        words.addAll(List.of(at));
+        var told = utl(words.toArray());
+        assertTrue(told.startsWith("0 restored"), told);
+        return Server.start(dataDir, clientUrl, peerUrl);
+    }
+
+    private Actd restored(String name, Object... at) throws Exception {
+        return restored(name, "http://127.0.0.1:0", Server.peerUrl(), at);
+    }
+
+    @Test
+    void everyRevision_canBeBroughtBack() throws Exception {
+        put("before", "1");
+        save(Duration.ofHours(1));
+        awaitSaved(2);
+        tool.run("lease", "grant", "600");
+        var lease = tool.run("lease", "list").out().lines().skip(1).findFirst().orElseThrow();
+        put("leased", "x", "--lease=" + lease);
+        tool.runWith("\n\nput a 1\nput b 2\ndel before\n\n\n", "txn");
+        long middle = put("a", "2");
+        var then = pairs(tool, middle);
+        awaitSaved(middle);
+        var sawMiddle = Instant.now();
+        // Times are in whole seconds.
+        await(() -> Instant.now().isAfter(sawMiddle.plusSeconds(2)));
+        put("a", "3");
+        tool.run("compaction", Long.toString(middle));
+        tool.run("del", "b");
+        long last = put("c", "4");
+        awaitSaved(last);
+        endBackup();
+
+        assertTrue(utl("backup", "verify", backup()).startsWith("0 " + backup() + " is sound: 1 snapshots, 1 files"));
+        assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
+        var between = Moment.text(sawMiddle.plusSeconds(1));
+        assertEquals(
+                "a\n2\n",
+                tool.run("get", "a", "--at", between, "--backup", backup().toString())
+                        .out());
+        try (var member = restored("middle", "--at", middle)) {
+            var restored = new Tool(member.clientUrls().getFirst());
+            assertEquals(then, pairs(restored, 0));
+            assertTrue(
+                    restored.run("lease", "timetolive", lease, "--keys").out().contains("granted with TTL(600s)"));
+            assertEquals(middle + 1, revisionAfterPut(restored));
+        }
+        try (var member = restored("last")) {
+            assertEquals(pairs(tool, last), pairs(new Tool(member.clientUrls().getFirst()), 0));
+        }
+        assertTrue(utl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", last + 1)
+                .startsWith("1 Error: that moment can not be brought back"));
+    }
+
+    @Test
+    void revisionInManyFragments_isSavedAndRestored() throws Exception {
+        save(Duration.ofHours(1));
+        awaitSaved(put("kept", "1"));
+        for (int i = 0; i < 20; i++) put("long/" + i + "k".repeat(500_000), "v");
+        tool.run("del", "--prefix", "long/");
+        long last = put("after", "1");
+        awaitSaved(last);
+        endBackup();
+
+        try (var member = restored("last")) {
+            assertEquals(pairs(tool, last), pairs(new Tool(member.clientUrls().getFirst()), 0));
+        }
+    }
+
+    private static long revisionAfterPut(Tool tool) {
+        var out = tool.run("put", "later", "x", "-w", "fields").out();
+        return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
+    }
+
+    @Test
+    @Tag("soak")
+    void serverAndBackup_mayBothStartAgain() throws Exception {
+        save(Duration.ZERO); // no file comes or goes while the backup is copied
+        awaitSaved(put("k", "1"));
+        // The copy is like the backup of a killed process: its last file is not finished.
+        var left = copyOf(backup(), directory.resolve("copy"));
+        endBackup();
+        delete(backup());
+        Files.move(left, backup());
+        put("k", "2");
+        tool.run("compaction", "2");
+        save(Duration.ofSeconds(1));
+        awaitSaved(put("k", "3"));
+        var port = server.clientUrls().getFirst();
+        server.close();
+        await(() -> log.stream().anyMatch(line -> line.endsWith("trying again")));
+        server = Server.start(directory.resolve("member"), port, peerUrl);
+        long last = put("k", "4");
+        awaitSaved(last);
+        // The recorder also saves the hash of all changes up to the snapshot.
+        await(() -> lastSnapshot() >= last);
+        endBackup();
+        assertEquals(1, new BackupDirectory(backup()).series().size());
+        var told = utl("backup", "verify", backup());
+        assertTrue(told.startsWith("0 ") && !told.contains(" 0 times"), told);
+        ForgedChanges.replaceValue(backup(), "3", "x");
+        told = utl("backup", "verify", backup());
+        assertTrue(told.startsWith("1 ") && told.contains("and the server had"), told);
+    }
+
+    /** A snapshot has no hash if the server ends right after sending it. */
+    @Test
+    void wrongChangeBeforeASnapshotWithoutHash_isNoticed() throws Exception {
+        save(Duration.ofSeconds(1));
+        awaitSaved(1);
+        for (var value : List.of("1", "2")) {
+            long revision = put("k", value);
+            awaitSaved(revision);
+            await(() -> lastSnapshot() >= revision);
+        }
+        endBackup();
+        ForgedChanges.removeHashesBefore(backup(), lastSnapshot());
+        assertTrue(utl("backup", "verify", backup()).startsWith("0 "));
+        ForgedChanges.replaceValue(backup(), "1", "x");
+        var told = utl("backup", "verify", backup());
+        assertTrue(told.startsWith("1 ") && told.contains("and the server had"), told);
+    }
+
+    @Test
+    void lostFileOfChanges_isNoticed() throws Exception {
+        var ends = new ArrayList<Long>();
+        for (int i = 0; i < 3; i++) {
+            save(Duration.ofHours(1));
+            awaitSaved(1);
+            for (int j = 0; j < 2; j++) ends.add(put("k" + i, "v"));
+            awaitSaved(ends.getLast());
+            endBackup();
+        }
+        var series = new BackupDirectory(backup()).series().getFirst();
+        var whole = copyOf(backup(), directory.resolve("whole"));
+        for (int lost = 0; lost < 2; lost++) {
+            Files.delete(series.changes().get(lost).path());
+            var gap = "changes from revision " + ends.get(2 * lost) + " to " + ends.get(2 * lost + 1) + " are missing";
+            var told = utl("backup", "verify", backup());
+            assertTrue(told.startsWith("1 ") && told.contains(gap), told);
+            told = utl("backup", "restore", backup(), "--data-dir", directory.resolve("new"));
+            assertTrue(told.startsWith("1 ") && told.contains(gap), told);
+            delete(backup());
+            copyOf(whole, backup());
+        }
+        Files.delete(series.changes().get(1).path());
+        try (var member = restored("before", "--at", ends.get(1))) {
+            assertEquals(
+                    "k0\nv\n",
+                    new Tool(member.clientUrls().getFirst())
+                            .run("get", "k", "--prefix")
+                            .out());
+        }
+    }
+
+    /** The server keeps the hash of a compacted revision from before the compaction; the snapshot has fewer rows. */
+    @Test
+    void snapshotOfACompactedRevision_isSound() throws Exception {
+        put("k", "1");
+        long last = put("k", "2");
+        tool.run("compaction", "--physical", Long.toString(last));
+        save(Duration.ofHours(1));
+        awaitSaved(last);
+        endBackup();
+        var told = utl("backup", "verify", backup());
+        assertTrue(told.startsWith("0 "), told);
+    }
+
+    @Test
+    void withoutInterval_thereIsOneSnapshot() throws Exception {
+        tool.run("compaction", Long.toString(put("k", "1")));
+        save(Duration.ZERO);
+        awaitSaved(1);
+        // The recorder asks for the compacted revision when no snapshot is due.
+        await(() -> snapshots() > 1 || knowsCompaction());
+        endBackup();
+        assertEquals(1, snapshots());
+    }
+
+    private int snapshots() {
+        try {
+            return new BackupDirectory(backup()).series().getLast().snapshots().size();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean knowsCompaction() {
+        try (var changes = new BackupDirectory(backup()).series().getLast().allChanges()) {
+            while (changes.next((event, sub) -> {})) {
+                if (changes.message() instanceof WatchResponse answer && answer.getCanceled()) return true;
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void historyWithAGap_beginsAnew() throws Exception {
+        save(Duration.ofHours(1));
+        awaitSaved(put("k", "1"));
+        endBackup();
+        put("k", "2");
+        tool.run("compaction", Long.toString(put("k", "3")));
+        save(Duration.ofHours(1));
+        await(() -> log.stream().anyMatch(line -> line.contains("were compacted")));
+        awaitSaved(put("k", "4"));
+        endBackup();
+        assertEquals(2, new BackupDirectory(backup()).series().size());
+    }
+
+    @Test
+    void restoredStore_beginsAnew() throws Exception {
+        save(Duration.ofHours(1));
+        awaitSaved(1);
+        long first = put("k", "1");
+        awaitSaved(put("k", "2"));
+        endBackup();
+        var url = server.clientUrls().getFirst();
+        server.close();
+        server = restored("new", url, peerUrl, "--at", first);
+        put("k", "other");
+        save(Duration.ofHours(1));
+        await(() -> log.stream().anyMatch(line -> line.contains("the store was restored")));
+        awaitSaved(put("k", "3"));
+        endBackup();
+        assertEquals(2, new BackupDirectory(backup()).series().size());
+        assertTrue(utl("backup", "verify", backup()).startsWith("0 "));
+    }
+
+    private static Path copyOf(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList()) Files.copy(file, to.resolve(from.relativize(file)));
+        }
+        return to;
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            for (var file : files.sorted(java.util.Comparator.reverseOrder()).toList()) Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.actd.cli.actdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.node.Actd;
+import io.actd.testkit.Authority;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How {@code actdctl} connects to a member that requires client certificates. */
+class ConnectionTest {
+    @TempDir
+    static Path dir;
+
+    private static Authority authority;
+    private static Actd member;
+    private static String url;
+
+    @BeforeAll
+    static void start() throws Exception {
+        authority = new Authority(dir, "ca.crt");
+        authority.issue("server", "server", "127.0.0.1");
+        authority.issue("client", "client");
+        var peers = Server.peerUrl();
+        member = Actd.start(Map.of(
+                "data-dir",
+                file("member"),
+                "listen-client-urls",
+                "https://127.0.0.1:0",
+                "advertise-client-urls",
+                "https://127.0.0.1:0",
+                "listen-peer-urls",
+                peers,
+                "initial-advertise-peer-urls",
+                peers,
+                "initial-cluster",
+                "default=" + peers,
+                "cert-file",
+                file("server.crt"),
+                "key-file",
+                file("server.key"),
+                "trusted-ca-file",
+                file("ca.crt"),
+                "client-cert-auth",
+                "true"));
+        url = member.clientUrls().getFirst();
+    }
+
+    @AfterAll
+    static void stop() {
+        member.close();
+    }
+
+    private static String file(String name) {
+        return dir.resolve(name).toString();
+    }
+
+    private static Tool.Result put(String endpoints, String identity, String flag) {
+        return new Tool(endpoints)
+                .run("put", "k", "v", "--cert", file(identity + ".crt"), "--key", file(identity + ".key"), flag);
+    }
+
+    private static void assertFails(String advice, Tool.Result result) {
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains(advice), result.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,256,true", "EC,256,false"})
+    void clientKey_isReadInEachFormat(String algorithm, int bits, boolean pkcs8) {
+        authority.issue("formats", "client", Duration.ofDays(1), Authority.keys(algorithm, bits), pkcs8);
+        assertEquals(new Tool.Result(0, "OK\n", ""), put(url, "formats", "--cacert=" + file("ca.crt")));
+    }
+
+    @Test
+    void otherHostName_isRejectedUnlessVerificationIsOff() {
+        var byName = url.replace("127.0.0.1", "localhost");
+        assertFails("localhost found", put(byName, "client", "--cacert=" + file("ca.crt")));
+        assertEquals("OK\n", put(byName, "client", "--insecure-skip-tls-verify").out());
+    }
+
+    @Test
+    void failedHandshake_namesTheMissingFlag() {
+        assertFails("name the authority with --cacert", new Tool(url).run("get", "k"));
+        assertFails("use --cert and --key", new Tool(url).run("get", "k", "--cacert", file("ca.crt")));
+        assertFails("use https://", new Tool(url.replace("https:", "http:")).run("get", "k"));
+    }
+
+    @Test
+    void silentEndpoint_isSkipped() throws Exception {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var endpoints = "http://127.0.0.1:" + silent.getLocalPort() + "," + url;
+            assertEquals(
+                    "OK\n",
+                    put(endpoints, "client", "--cacert=" + file("ca.crt")).out());
+        }
+    }
+}

@@ -1,0 +1,238 @@
+package io.actd.cli.actdutl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.backend.Engine;
+import io.actd.cli.common.Runner;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Marker;
+import io.actd.persistence.state.StoredMark;
+import io.actd.persistence.wal.Wal;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Uses a snapshot of etcd 3.7.1, and compares with the output of its etcdutl. Other tests start servers from such results. */
+class ActdutlTest {
+    @TempDir
+    Path directory;
+
+    private Path snapshot;
+
+    private record Result(int exitCode, String out, String err) {}
+
+    @BeforeEach
+    void unpack() throws IOException {
+        snapshot = directory.resolve("s.db");
+        try (var packed = Objects.requireNonNull(getClass().getResourceAsStream("etcd-3.7.1.db.gz"))) {
+            Files.write(snapshot, new GZIPInputStream(packed).readAllBytes());
+        }
+    }
+
+    private static Result run(Object... words) {
+        var out = new StringWriter();
+        var err = new StringWriter();
+        var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+        int code = Runner.run(line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+        return new Result(code, out.toString(), err.toString());
+    }
+
+    private static void assertRefused(int exitCode, String text, Result result) {
+        assertTrue(result.err.startsWith("Error: " + text), result.err);
+        assertEquals(exitCode, result.exitCode);
+        assertEquals("", result.out);
+    }
+
+    /** The names of the files beside the snapshot. */
+    private TreeSet<String> files() throws IOException {
+        try (var all = Files.list(directory)) {
+            return new TreeSet<>(all.map(path -> path.getFileName().toString()).toList());
+        }
+    }
+
+    @Test
+    void status_printsWhatEtcdutlPrints() {
+        assertEquals("64d75e0, 6, 2, 20 kB, 3.7.0\n", run("snapshot", "status", snapshot).out);
+        assertEquals(
+                "{\"hash\":105739744,\"revision\":6,\"totalKey\":2,\"totalSize\":20480,\"version\":\"3.7.0\"}\n",
+                run("snapshot", "status", snapshot, "-w", "json").out);
+        assertEquals(
+                "\"Hash\" : 105739744\n\"Revision\" : 6\n\"Keys\" : 2\n\"Size\" : 20480\n\"Version\" : 3.7.0\n",
+                run("--write-out=fields", "snapshot", "status", snapshot).out);
+        assertEquals("""
+                ┌─────────┬──────────┬────────────┬────────────┬─────────┐
+                │  HASH   │ REVISION │ TOTAL KEYS │ TOTAL SIZE │ VERSION │
+                ├─────────┼──────────┼────────────┼────────────┼─────────┤
+                │ 64d75e0 │        6 │          2 │      20 kB │   3.7.0 │
+                └─────────┴──────────┴────────────┴────────────┴─────────┘
+                """, run("snapshot", "status", snapshot, "-w", "table").out);
+    }
+
+    @Test
+    void wrongWords_endAsWithEtcdutl() { // spec ctl.md §1.2
+        assertRefused(128, "snapshot status requires exactly one argument", run("snapshot", "status"));
+        assertRefused(4, "unsupported output format", run("snapshot", "status", snapshot, "-w", "xml"));
+        assertRefused(4, "protobuf not supported", run("snapshot", "status", snapshot, "-w", "protobuf"));
+        assertRefused(1, "unknown command \"foo\" for \"actdutl\"", run("foo"));
+        assertRefused(1, "unknown flag: --foo", run("snapshot", "status", snapshot, "--foo"));
+        assertRefused(
+                1, directory.resolve("none") + ": no such file", run("snapshot", "status", directory.resolve("none")));
+        assertRefused(
+                128,
+                "--mark-compacted required if --revision-bump > 0",
+                run("snapshot", "restore", snapshot, "--bump-revision", 5));
+        assertRefused(1, "couldn't find local name \"x\"", run("snapshot", "restore", snapshot, "--name", "x"));
+    }
+
+    private Result restore(Object... more) {
+        var words = new java.util.ArrayList<Object>(
+                List.of("snapshot", "restore", snapshot, "--data-dir", directory.resolve("new")));
+        words.addAll(List.of(more));
+        return run(words.toArray());
+    }
+
+    private Map<String, String> metaRows() {
+        var rows = new HashMap<String, String>();
+        var store = directory.resolve("new/member/snap/db");
+        try (var engine = Engine.NATIVE.open(store, NewDataDir.ENVIRONMENT);
+                var meta = engine.scan(Bucket.META, new byte[0], null)) {
+            while (meta.next())
+                rows.put(new String(meta.key(), StandardCharsets.US_ASCII), Arrays.toString(meta.value()));
+        }
+        return rows;
+    }
+
+    @Test
+    void restoredMember_isOneOfANewCluster() throws IOException {
+        var cluster = "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380";
+        var result = restore(
+                "--name", "m2", "--initial-cluster", cluster, "--initial-advertise-peer-urls", "http://10.0.0.2:2380");
+        assertEquals("", result.out);
+        assertEquals(0, result.exitCode, result.err);
+        assertEquals(List.of("new", "s.db"), List.copyOf(files()));
+        var founders = Founders.of("m2", cluster, "etcd-cluster", "http://10.0.0.2:2380");
+        var walDir = directory.resolve("new/member/wal");
+        var log = Wal.read(NewDataDir.ENVIRONMENT.disk(), walDir);
+        assertEquals(founders.self(), log.metadata().memberId());
+        assertEquals(founders.clusterId(), log.metadata().clusterId());
+        assertEquals(2, log.mark().index());
+        assertEquals(2, log.mark().membership().voters().size());
+        assertTrue(DiskIdentity.of(NewDataDir.ENVIRONMENT, walDir).used());
+        var restored = Marker.RESTORED
+                .read(NewDataDir.ENVIRONMENT.disk(), directory.resolve("new"))
+                .orElseThrow();
+        assertEquals("m2", restored.self());
+        assertEquals(cluster, restored.initialCluster());
+        try (var engine = Engine.NATIVE.open(directory.resolve("new/member/snap/db"), NewDataDir.ENVIRONMENT);
+                var view = engine.view()) {
+            assertEquals(log.mark(), StoredMark.of(view));
+        }
+    }
+
+    @Test
+    void bumpedRevision_isCompacted() { // spec FM-65
+        assertEquals(0, restore("--bump-revision", 1000, "--mark-compacted").exitCode);
+        assertTrue(metaRows().get("scheduledCompactRev").startsWith("[0, 0, 0, 0, 0, 0, 3, -18, 95"), "revision 1006");
+    }
+
+    @Test
+    void badSnapshots_leaveNothingBehind() throws IOException {
+        var whole = Files.readAllBytes(snapshot);
+        var changed = whole.clone();
+        changed[9000] ^= 1;
+        Files.write(snapshot, changed);
+        assertRefused(1, "expected sha256 [", restore());
+        Files.write(snapshot, Arrays.copyOf(whole, 10_000));
+        assertRefused(1, "snapshot missing hash but --skip-hash-check=false", restore());
+        assertRefused(1, "damaged at page 2: the file ends here", restore("--skip-hash-check"));
+        Files.writeString(snapshot, "something else");
+        assertRefused(1, "not a file of bbolt", restore("--skip-hash-check"));
+        assertEquals(List.of("s.db"), List.copyOf(files()));
+    }
+
+    @Test
+    void whatIsThere_isNotWrittenOver() throws IOException {
+        var there = Files.createDirectories(directory.resolve("new/member"));
+        var target = directory.resolve("new");
+        assertRefused(1, "data-dir \"" + target + "\" not empty or could not be read", restore());
+        Files.delete(there);
+        assertEquals(0, restore().exitCode);
+        assertRefused(
+                1,
+                "wal-dir \"" + target + "\" exists",
+                run("snapshot", "restore", snapshot, "--data-dir", directory.resolve("other"), "--wal-dir", target));
+    }
+
+    @Test
+    void directoryWithoutBackup_isNotSound() throws IOException {
+        assertRefused(1, directory + " holds no backup", run("backup", "verify", directory));
+        Files.createDirectory(directory.resolve("20261220T104207Z"));
+        assertRefused(1, directory + " has no snapshot yet", run("backup", "verify", directory));
+    }
+
+    @Test
+    void directoryInsteadOfASnapshot_isNamed() {
+        assertRefused(1, directory + " is a directory", run("snapshot", "status", directory));
+        restore();
+        var ofActd = directory.resolve("new");
+        assertRefused(1, ofActd + " is a data directory of actd", run("import", ofActd));
+    }
+
+    @Test
+    void logElsewhere_isMadeThere() {
+        assertEquals(0, restore("--wal-dir", directory.resolve("log")).exitCode);
+        var log = Wal.read(NewDataDir.ENVIRONMENT.disk(), directory.resolve("log"));
+        assertEquals(1, log.mark().index());
+    }
+
+    @Test
+    void otherDirectories_areNotImportedOrExported() {
+        assertRefused(1, directory.resolve("member/wal") + " is not there", run("import", directory));
+        assertRefused(1, directory.resolve("member/wal") + " is not there", run("export", directory));
+    }
+
+    @Test
+    void restoredMember_isDefragmented_andNeedsNoMigration() {
+        var dataDir = directory.resolve("new");
+        restore();
+        assertTrue(run("defrag", "--data-dir", dataDir).err.startsWith("defragmented " + dataDir + ": "));
+        assertEquals(0, run("migrate", "--data-dir", dataDir, "--target-version", "3.7").exitCode);
+        assertRefused(
+                1, "the files of actd are the same", run("migrate", "--data-dir", dataDir, "--target-version", "3.6"));
+        assertRefused(1, "wrong target version", run("migrate", "--data-dir", dataDir, "--target-version", "x"));
+        assertRefused(1, directory.resolve("member/wal") + " is not there", run("defrag", "--data-dir", directory));
+    }
+
+    @Test
+    void manualPage_hasCommandsAndFlags() {
+        var page = run("man").out;
+        assertTrue(page.startsWith(".TH ACTDUTL 1\n"), page);
+        assertTrue(page.contains(".SS snapshot restore\n") && page.contains("\n.B \\-\\-skip\\-hash\\-check\n"), page);
+        assertFalse(page.contains("DEFAULT"), page);
+    }
+
+    @Test
+    void completion_knowsCommandsAndFlags() {
+        for (var shell : List.of("bash", "zsh", "fish")) {
+            var script = run("completion", shell).out;
+            assertTrue(script.contains("restore") && script.contains("skip-hash-check"), script);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.actd.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangeFileTest {
+    private static final Instant BEGUN = Instant.parse("2026-12-20T10:42:07Z");
+    private static final int REVISIONS = 5;
+
+    @TempDir
+    Path directory;
+
+    private BackupDirectory backup;
+
+    static WatchResponse changes(boolean fragment, long... revisions) {
+        var answer = WatchResponse.newBuilder().setFragment(fragment);
+        for (long revision : revisions) {
+            var pair =
+                    KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("k")).setModRevision(revision);
+            answer.addEvents(Event.newBuilder().setKv(pair));
+        }
+        return answer.build();
+    }
+
+    /** A file left by a killed process. It has one change in each revision, from revision 7 on. */
+    @BeforeEach
+    void write() throws IOException {
+        backup = new BackupDirectory(directory);
+        try (var file = BackupDirectory.changes(backup.begin(BEGUN), BEGUN, 7)) {
+            for (int i = 0; i < REVISIONS; i++) file.append(new ChangeRecord(1000 + i, changes(false, 7 + i)));
+        }
+    }
+
+    private ChangeFile file() throws IOException {
+        return backup.series().getFirst().changes().getFirst();
+    }
+
+    private long lastRevision() throws IOException {
+        try (var reader = backup.series().getFirst().readLast()) {
+            return reader == null ? 0 : reader.revisions().whole();
+        }
+    }
+
+    @Test
+    void namesTellWhatIsThere() throws IOException {
+        assertEquals(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes.part"), file().path());
+        backup.finishLeft();
+        assertEquals(
+                new ChangeFile(directory.resolve("20261220T104207Z/20261220T104207Z-r7.changes"), BEGUN, 7, true),
+                file());
+    }
+
+    @Test
+    void fileThatIsFinishedMeanwhile_isStillRead() throws IOException {
+        var listed = backup.series().getFirst();
+        backup.finishLeft();
+        try (var reader = listed.readLast()) {
+            assertEquals(
+                    11, java.util.Objects.requireNonNull(reader).revisions().whole());
+        }
+    }
+
+    @Test
+    void fileThatWasLeft_isGoodUpToItsLastWholeRecord() throws IOException {
+        var part = file().path();
+        var whole = Files.readAllBytes(part);
+        int record = (whole.length - ChangeRecord.MAGIC.length) / REVISIONS;
+        for (int length = ChangeRecord.MAGIC.length; length <= whole.length; length++) {
+            Files.write(part, Arrays.copyOf(whole, length));
+            int records = (length - ChangeRecord.MAGIC.length) / record;
+            assertEquals(6 + records, lastRevision());
+            backup.finishLeft();
+            assertTrue(file().isFinished());
+            assertEquals(6 + records, lastRevision());
+            Files.delete(file().path());
+        }
+        Files.write(part, Arrays.copyOf(whole, 3));
+        backup.finishLeft();
+        assertEquals(0, backup.series().getFirst().changes().size());
+    }
+
+    @Test
+    void finishedFile_isRefusedOnceAByteIsGoneOrChanged() throws IOException {
+        backup.finishLeft();
+        var path = file().path();
+        var whole = Files.readAllBytes(path);
+        for (int at = 0; at < whole.length; at++) {
+            Files.write(path, Arrays.copyOf(whole, at));
+            var cut = assertThrows(IOException.class, this::lastRevision);
+            assertTrue(String.valueOf(cut.getMessage()).startsWith(path + " is "), cut.getMessage());
+            var changed = whole.clone();
+            changed[at] ^= 1;
+            Files.write(path, changed);
+            assertThrows(IOException.class, this::lastRevision);
+        }
+    }
+
+    @Test
+    void revisionLeftOut_isNoticed() throws IOException {
+        var revisions = new Revisions(6);
+        revisions.add(changes(false, 7, 7, 8), (change, sub) -> {});
+        assertEquals(8, revisions.whole());
+        var missing =
+                assertThrows(Revisions.Missing.class, () -> revisions.add(changes(false, 11), (change, sub) -> {}));
+        assertEquals("changes from revision 9 to 10 are missing", missing.getMessage());
+    }
+
+    @Test
+    void revisionInParts_countsOnceItIsWhole_andNoChangeIsRepeated() throws IOException {
+        var revisions = new Revisions(6);
+        var subs = new StringBuilder();
+        Revisions.Changes told = (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
+        revisions.add(changes(true, 7, 8), told);
+        assertEquals(7, revisions.whole());
+        revisions.add(WatchResponse.newBuilder().setCreated(true).build(), told); // a new watch
+        revisions.add(changes(true, 7, 8, 8), told);
+        revisions.add(changes(false, 8), told);
+        assertEquals(8, revisions.whole());
+        assertEquals("7/0 8/0 8/1 8/2 ", subs.toString());
+    }
+
+    @Test
+    void onlyOneWrites() throws IOException {
+        try (var lock = backup.lock()) {
+            assertThrows(io.actd.cli.common.Failure.class, backup::lock);
+        }
+        backup.lock().close();
+    }
+}

@@ -1,0 +1,53 @@
+package io.actd.cli.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.WatchResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+
+/** Makes wrong changes with correct checksums: only a comparison with the server's hash finds them. */
+public final class ForgedChanges {
+    private ForgedChanges() {}
+
+    /** Replaces a value in all finished files of a backup. */
+    public static void replaceValue(Path backup, String from, String to) throws IOException {
+        rewrite(backup, message -> message instanceof WatchResponse answer ? replaced(answer, from, to) : message);
+    }
+
+    /** Removes the server's hashes of all revisions before this one. */
+    public static void removeHashesBefore(Path backup, long revision) throws IOException {
+        rewrite(
+                backup,
+                message ->
+                        message instanceof HashKVResponse hash && hash.getHashRevision() < revision ? null : message);
+    }
+
+    /** @param change returns null to remove a message */
+    private static void rewrite(Path backup, UnaryOperator<Message> change) throws IOException {
+        for (var series : new BackupDirectory(backup).series()) {
+            for (var file : series.changes()) {
+                var name = file.path().resolveSibling(file.path().getFileName() + ChangeFile.PART);
+                try (var reader = new ChangeReader(file);
+                        var forged = ChangeWriter.create(new ChangeFile(name, file.time(), 0, false))) {
+                    for (var record = reader.next(); record != null; record = reader.next()) {
+                        var changed = change.apply(record.message());
+                        if (changed != null) forged.append(new ChangeRecord(record.millis(), changed));
+                    }
+                    forged.finish(0);
+                }
+            }
+        }
+    }
+
+    private static WatchResponse replaced(WatchResponse answer, String from, String to) {
+        var changed = answer.toBuilder();
+        for (var event : changed.getEventsBuilderList()) {
+            boolean same = event.getKv().getValue().toStringUtf8().equals(from);
+            if (same) event.getKvBuilder().setValue(ByteString.copyFromUtf8(to));
+        }
+        return changed.build();
+    }
+}

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>actd-examples</artifactId>
+  <name>actd examples</name>
+  <description>Programs of one page each that use the client and the Pekko modules</description>
+
+  <properties>
+    <!-- As in actd-pekko. -->
+    <pekko.version>1.2.1</pekko.version>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko</artifactId><version>${project.version}</version></dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId><version>${pekko.version}</version>
+      <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko-persistence</artifactId><version>${project.version}</version><scope>test</scope></dependency> <!-- ConsumerIT needs its jar -->
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- ConsumerIT runs this Maven again. -->
+          <systemPropertyVariables combine.children="append">
+            <actd.version>${project.version}</actd.version>
+            <consumer.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC ${quick.start} ${short.life}</consumer.jvm.options>
+            <consumer.maven.home>${maven.home}</consumer.maven.home>
+            <consumer.maven.repository>${settings.localRepository}</consumer.maven.repository>
+            <consumer.maven.settings>${session.request.userSettingsFile.path}</consumer.maven.settings>
+            <consumer.maven.network>offline=${settings.offline}</consumer.maven.network>
+          </systemPropertyVariables>
+        </configuration>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,190 @@
+package io.actd.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Maven projects without a parent, outside this build. Their local repository holds this build's artifacts as {@code mvn install}
+ * would leave them, and symbolic links to the rest of the user's repository: the user's gets nothing of actd, and nothing is
+ * downloaded twice.
+ */
+final class MavenProjects {
+    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String VERSION = System.getProperty("actd.version");
+    private static final String JAVA_HOME = System.getProperty("java.home");
+    private static final String QUICK_START = System.getProperty("consumer.jvm.options");
+
+    private final Path dir;
+    private final List<String> names = new ArrayList<>();
+
+    MavenProjects(Path dir) {
+        this.dir = dir;
+    }
+
+    /** @param dependencies {@code <dependency>} elements */
+    void create(String name, String dependencies) throws IOException {
+        names.add(name);
+        write(name + "/pom.xml", pom(name, """
+                <properties>
+                  <maven.compiler.release>21</maven.compiler.release>
+                  <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+                </properties>
+                <dependencies>%s</dependencies>
+                <build><plugins>%s</plugins></build>
+                """.formatted(
+                dependencies, plugin("resources") + plugin("compiler") + plugin("surefire") + plugin("dependency"))));
+    }
+
+    private static String pom(String name, String content) {
+        return """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>example</groupId><artifactId>%s</artifactId><version>1</version>
+                  %s
+                </project>
+                """.formatted(name, content);
+    }
+
+    /** In the version that this build uses, which is downloaded already. */
+    private static String plugin(String name) throws IOException {
+        var parent = Files.readString(ROOT.resolve("pom.xml"));
+        var id = "<artifactId>maven-" + name + "-plugin</artifactId>";
+        var version = between(parent, id + "<version>", "<");
+        if (version.startsWith("${")) version = between(parent, "<" + between(version, "${", "}") + ">", "<");
+        return "<plugin>" + id + "<version>" + version + "</version></plugin>";
+    }
+
+    private static String between(String text, String before, String after) {
+        assertTrue(text.contains(before), before);
+        int start = text.indexOf(before) + before.length();
+        return text.substring(start, text.indexOf(after, start));
+    }
+
+    void write(String path, String content) throws IOException {
+        var file = dir.resolve(path);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+    }
+
+    /** Compiles all projects and runs their tests in one run of Maven. Returns its output. */
+    String build() throws IOException, InterruptedException {
+        write(
+                "pom.xml",
+                pom(
+                        "all",
+                        "<packaging>pom</packaging><modules><module>" + String.join("</module><module>", names)
+                                + "</module></modules><build><plugins>" + plugin("dependency") + "</plugins></build>"));
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("consumer.maven.home"), "bin", "mvn").toString(),
+                "--batch-mode",
+                "-Dmaven.repo.local=" + repository(),
+                "-DargLine=" + QUICK_START,
+                "-Dmdep.outputFile=target/classpath",
+                "test",
+                "dependency:build-classpath"));
+        var settings = System.getProperty("consumer.maven.settings");
+        if (Files.exists(Path.of(settings))) command.add("--settings=" + settings);
+        if (System.getProperty("consumer.maven.network").equals("offline=true")) command.add("--offline");
+        return run(dir, command);
+    }
+
+    private Path repository() throws IOException {
+        var users = Path.of(System.getProperty("consumer.maven.repository"));
+        var own = dir.resolve("repository");
+        linkAllBut("io", users, own);
+        linkAllBut("actd", users.resolve("io"), own.resolve("io"));
+        install(own, "actd-parent", "pom", ROOT.resolve("pom.xml"));
+        for (var module : list(ROOT)) {
+            var artifact = "actd-" + module.getFileName();
+            var jar = Stream.of("target", "target/actd/lib")
+                    .map(place -> module.resolve(place).resolve(artifact + "-" + VERSION + ".jar"))
+                    .filter(Files::exists)
+                    .findFirst();
+            if (jar.isEmpty()) continue;
+            install(own, artifact, "jar", jar.get());
+            var shaded = module.resolve("target/pom.xml");
+            install(own, artifact, "pom", Files.exists(shaded) ? shaded : module.resolve("pom.xml"));
+        }
+        return own;
+    }
+
+    private static void linkAllBut(String name, Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        for (var entry : list(from)) {
+            if (!entry.endsWith(name)) Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
+        }
+    }
+
+    private static void install(Path repository, String artifact, String type, Path file) throws IOException {
+        var place = Files.createDirectories(repository.resolve("io/actd/" + artifact + "/" + VERSION));
+        Files.createSymbolicLink(place.resolve(artifact + "-" + VERSION + "." + type), file);
+    }
+
+    /** JUnit would log a warning for each link when it deletes the directory. */
+    void deleteLinks() throws IOException {
+        try (var files = Files.walk(dir)) {
+            for (var link : files.filter(Files::isSymbolicLink).toList()) Files.delete(link);
+        }
+    }
+
+    static List<Path> list(Path directory) throws IOException {
+        try (var entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    /** The file names of the jars that Maven has resolved for a project. */
+    List<String> jars(String name) throws IOException {
+        return Stream.of(classPath(name).split(File.pathSeparator))
+                .map(jar -> Path.of(jar).getFileName().toString())
+                .toList();
+    }
+
+    private String classPath(String name) throws IOException {
+        return Files.readString(dir.resolve(name).resolve("target/classpath"));
+    }
+
+    /**
+     * Runs the project's class {@code Main}, whose JVM must exit by itself with status 0. Returns its output.
+     *
+     * @param options of the JVM
+     */
+    String runMain(String name, String... options) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(Path.of(JAVA_HOME, "bin", "java").toString()));
+        command.addAll(List.of(QUICK_START.split(" +")));
+        command.addAll(List.of(options));
+        command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath(name), "Main"));
+        return run(dir.resolve(name), command);
+    }
+
+    private static String run(Path directory, List<String> command) throws IOException, InterruptedException {
+        var log = directory.resolve("output");
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().put("JAVA_HOME", JAVA_HOME);
+        builder.environment().merge("MAVEN_OPTS", QUICK_START, (given, quick) -> given + " " + quick);
+        builder.environment().keySet().removeAll(List.of("MAVEN_ARGS", "MAVEN_BASEDIR"));
+        var process = builder.start();
+        try {
+            boolean exited = process.waitFor(4, TimeUnit.MINUTES);
+            var output = Files.readString(log);
+            assertTrue(exited, "the JVM does not exit:\n" + output);
+            assertEquals(0, process.exitValue(), output);
+            return output;
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.actd.client;
+
+import static io.actd.client.Keys.prefix;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.client.Call.Effect;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.testkit.ExternalMember;
+import io.actd.testkit.MemberFlags;
+import io.actd.testkit.Ports;
+import io.grpc.MethodDescriptor;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Three members as processes. While clients write and hold a session, the leader, which also serves a watch, is killed, frozen or
+ * replaced by another leader.
+ */
+@Tag("soak")
+class ClusterFaultTest {
+    /** A round takes up to half a minute. {@code testing/soak} sets the scale to ten, which gives three rounds. */
+    private static final int ROUNDS = 1 + Integer.getInteger("stories.scale", 1) / 4;
+
+    private static final int WRITERS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /** A busy machine may end a call late; a call that takes this long hangs. */
+    private static final Duration HANGS = TIMEOUT.multipliedBy(4);
+    /** The limit for starts of members, elections of leaders and watches that change their member. */
+    private static final Duration LATEST = Duration.ofMinutes(2);
+
+    private final List<Member> members = new ArrayList<>();
+    private final BlockingQueue<Change> told = new LinkedBlockingQueue<>();
+    /** The newest version of each key, as the watch reported it. */
+    private final Map<Bytes, Long> versions = new HashMap<>();
+
+    private long toldUpTo;
+    private volatile boolean over;
+
+    @TempDir
+    Path dir;
+
+    private enum Fault {
+        REPLACED,
+        FROZEN,
+        KILLED
+    }
+
+    private static final class Member implements AutoCloseable {
+        final String url;
+        final ExternalMember process;
+        private final Store store;
+
+        Member(String url, ExternalMember process) {
+            this.url = url;
+            this.process = process;
+            this.store = Store.connect(Settings.of(url).withTimeout(Duration.ofSeconds(2)));
+        }
+
+        private <Q, A> A ask(MethodDescriptor<Q, A> method, Q request) {
+            return store.calls()
+                    .call(method, request, answer -> answer, Effect.READ)
+                    .join();
+        }
+
+        StatusResponse status() {
+            return ask(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        }
+
+        long id() {
+            return status().getHeader().getMemberId();
+        }
+
+        void handOver(Member next) {
+            ask(
+                    MaintenanceGrpc.getMoveLeaderMethod(),
+                    MoveLeaderRequest.newBuilder().setTargetID(next.id()).build());
+        }
+
+        @Override
+        public void close() {
+            store.close();
+            process.close();
+        }
+    }
+
+    private void start(Target target) {
+        var peers = new ArrayList<String>();
+        for (int i = 0; i < 3; i++) peers.add("http://127.0.0.1:" + Ports.free());
+        var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);
+        for (int i = 0; i < 3; i++) {
+            var url = "http://127.0.0.1:" + Ports.free();
+            var flags = MemberFlags.of("m" + i, dir.resolve("m" + i), url, peers.get(i), cluster);
+            members.add(new Member(url, target.launch(flags, dir.resolve("m" + i + ".log"))));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        over = true;
+        for (var member : members) member.close();
+    }
+
+    /** Repeats a request until the store answers it. */
+    private static <T> T insist(Supplier<T> question) {
+        long begun = System.nanoTime();
+        while (true) {
+            try {
+                return question.get();
+            } catch (StoreException | CompletionException e) {
+                if (System.nanoTime() - begun > LATEST.toNanos()) throw e;
+            }
+        }
+    }
+
+    private void lead(Member next) {
+        insist(() -> {
+            for (var member : members) {
+                var status = member.status();
+                if (status.getLeader() != status.getHeader().getMemberId()) continue;
+                if (member != next) member.handOver(next);
+                return next;
+            }
+            throw new StoreException("no leader yet", "UNAVAILABLE");
+        });
+    }
+
+    /** Writes rising numbers to its own key until the test is over, and returns the longest time that a call took. */
+    private long write(Settings settings, String key) {
+        long longest = 0;
+        try (var store = Store.connect(settings)) {
+            for (int i = 0; !over; i++) {
+                long begun = System.nanoTime();
+                try {
+                    store.put(key, "" + i);
+                } catch (StoreException e) {
+                    // it may have been written: the end of the test compares with the store
+                }
+                longest = Math.max(longest, System.nanoTime() - begun);
+            }
+        }
+        return longest;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Target.class)
+    void no_call_hangs_and_each_event_is_told_once(Target target) throws Exception {
+        start(target);
+        lead(members.getFirst());
+        var urls = members.stream().map(member -> member.url).toArray(String[]::new);
+        var settings = Settings.of(urls).withTimeout(TIMEOUT);
+        try (var store = Store.connect(settings);
+                var session = insist(() -> store.session(LATEST));
+                var watching = Store.connect(settings);
+                var watch = insist(() -> watching.watch(prefix("w/"), told::add))) {
+            insist(() -> store.put(Op.put("w/session", "").during(session)));
+            var writers = new ArrayList<CompletableFuture<Long>>();
+            for (int i = 0; i < WRITERS; i++) {
+                var key = "w/" + i;
+                writers.add(CompletableFuture.supplyAsync(() -> write(settings, key), Thread::startVirtualThread));
+            }
+            for (int round = 0; round < ROUNDS; round++) for (var fault : Fault.values()) play(fault, store, watching);
+            over = true;
+            for (var writer : writers) {
+                long longest = writer.get(LATEST.toSeconds(), TimeUnit.SECONDS);
+                assertTrue(longest < HANGS.toNanos(), () -> "a call took " + longest / 1_000_000 + " ms");
+            }
+            assertTrue(session.isHeld());
+            var items = insist(() -> store.get(Op.get(prefix("w/")))).items();
+            assertTrue(items.stream().anyMatch(item -> item.lease() == session.lease()), "the session's key is gone");
+            awaitChange(insist(() -> store.put("w/last", "")));
+            for (var item : items)
+                assertTrue(versions.getOrDefault(item.key(), 0L) >= item.version(), () -> "too little of " + item);
+        }
+    }
+
+    /** @param watching makes no calls, so its current endpoint is the member that serves its watch */
+    private void play(Fault fault, Store store, Store watching) throws Exception {
+        var url = watching.calls().endpoints().current().url;
+        var used = members.stream()
+                .filter(member -> member.url.equals(url))
+                .findAny()
+                .orElseThrow();
+        lead(used);
+        switch (fault) {
+            case REPLACED -> lead(members.get((members.indexOf(used) + 1) % members.size()));
+            case FROZEN -> used.process.pause();
+            case KILLED -> used.process.kill9();
+        }
+        awaitChange(insist(() -> store.put("w/probe", fault.name())));
+        if (fault == Fault.FROZEN) used.process.resume();
+        if (fault == Fault.KILLED) used.process.relaunch();
+        insist(used::status);
+    }
+
+    /** Checks all changes up to a revision. Versions of a key count its writes, so they must come as 1, 2, 3 and so on. */
+    private void awaitChange(long revision) throws InterruptedException {
+        while (toldUpTo < revision) {
+            var change = told.poll(LATEST.toSeconds(), TimeUnit.SECONDS);
+            assertNotNull(change, () -> "the watch hangs at revision " + toldUpTo + ", not yet at " + revision);
+            assertEquals(
+                    versions.merge(change.key(), 1L, Long::sum), change.item().version(), change::toString);
+            assertTrue(change.revision() > toldUpTo, () -> "out of order: " + change);
+            toldUpTo = change.revision();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>actd-junit5</artifactId>
+  <name>actd junit5</name>
+  <description>A real store inside the JVM of a test, with a class loader of its own</description>
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+    <maven.source.skip>false</maven.source.skip>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-client</artifactId></dependency>
+    <dependency>
+      <groupId>io.actd</groupId><artifactId>actd-testkit</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- This jar contains the jars of the server, which must not be on the class path of users. -->
+    <dependency><groupId>io.actd</groupId><artifactId>actd-node</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <!-- Leaves out RocksDB: Maven adds it on the machines that need it. -->
+          <execution>
+            <id>server</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-ec</argument>
+                <argument>to=target/classes/META-INF/actd-server; rm -rf $to; mkdir -p $to; cp ../../node/target/actd/lib/*.jar $to; cd $to; rm -f rocksdbjni-*.jar; ls *.jar &gt; index</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <!-- The inner jars are compressed already. Compressing them again would slow down each start. -->
+        <configuration><archive><compress>false</compress></archive></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <!-- Members run until their JVM has run all its tests, and these tests check that nothing is left of them. -->
+        <configuration><reuseForks>false</reuseForks></configuration>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <profile>
+      <id>rocksdb-elsewhere</id>
+      <activation><os><arch>!amd64</arch></os></activation>
+      <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><scope>runtime</scope></dependency></dependencies>
+    </profile>
+  </profiles>
+</project>

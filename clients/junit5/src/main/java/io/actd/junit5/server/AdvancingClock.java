@@ -1,0 +1,31 @@
+package io.actd.junit5.server;
+
+import io.actd.persistence.environment.Clock;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The clock of the machine, which a test can move forward. For the member, that is like a pause of its process. */
+final class AdvancingClock implements Clock {
+    private final Clock machine = Clock.system();
+    private final AtomicLong aheadNanos = new AtomicLong();
+
+    void advance(Duration time) {
+        if (time.isNegative()) throw new IllegalArgumentException("the clock can not go back: " + time);
+        aheadNanos.addAndGet(time.toNanos());
+    }
+
+    @Override
+    public long nanoTime() {
+        return machine.nanoTime() + aheadNanos.get();
+    }
+
+    @Override
+    public long epochMillis() {
+        return machine.epochMillis();
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        machine.after(delay, task);
+    }
+}

@@ -1,0 +1,32 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>actd-pekko-persistence</artifactId>
+  <name>actd pekko persistence</name>
+  <description>Durable state, snapshots and a journal for Pekko applications</description>
+
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+    <maven.source.skip>false</maven.source.skip>
+    <!-- As in actd-pekko. -->
+    <pekko.version>1.2.1</pekko.version>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-pekko</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-query_${scala.binary.version}</artifactId><version>${pekko.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-junit5</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.environment;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * A call as methods see it, whatever wire it came over: {@link io.actd.api.call.MethodTable} knows the methods, {@link
- * io.actd.api.call.CallChain} is what every call passes. gRPC and plain HTTP read requests and write answers.
- */
-@NullMarked
-package io.actd.api.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Locks and elections (spec locks.md). Both are lines of keys under a name, one key for each lease; the oldest key holds the lock
- * or leads. A waiting caller costs nothing until the key before its own is deleted: {@link io.actd.api.concurrency.Turn}.
- */
-@NullMarked
-package io.actd.api.concurrency;
-
-import org.jspecify.annotations.NullMarked;

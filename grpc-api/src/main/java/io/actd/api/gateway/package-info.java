@@ -1,8 +1,0 @@
-/**
- * The API as JSON over HTTP, as grpc-gateway gives it (spec wire.md §8). A request is read into the same messages and
- * passes the same {@link io.actd.api.call.CallChain} as over gRPC; nothing is sent to the member's own port.
- */
-@NullMarked
-package io.actd.api.gateway;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** gRPC on pekko-grpc: finds the method of a request, enforces the limits on its messages, and marshals (ADR 11). */
-@NullMarked
-package io.actd.api.rpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,128 @@
+package io.actd.grpc;
+
+import io.actd.grpc.audit.AuditLog;
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.CallChain;
+import io.actd.grpc.call.MethodTable;
+import io.actd.grpc.concurrency.ElectionService;
+import io.actd.grpc.concurrency.Lines;
+import io.actd.grpc.concurrency.LockService;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.gateway.Gateway;
+import io.actd.grpc.http.HttpPages;
+import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.rpc.GrpcCalls;
+import io.actd.grpc.service.AuthService;
+import io.actd.grpc.service.ClusterService;
+import io.actd.grpc.service.HealthService;
+import io.actd.grpc.service.KvService;
+import io.actd.grpc.service.LeaseService;
+import io.actd.grpc.service.MaintenanceService;
+import io.actd.grpc.service.Proposer;
+import io.actd.grpc.stream.WatchService;
+import io.actd.grpc.transport.ClientPort;
+import io.actd.grpc.transport.Endpoint;
+import io.actd.persistence.environment.Memory;
+import io.actd.actors.member.MemberApi;
+import io.actd.protocol.api.Auth;
+import io.actd.protocol.api.Cluster;
+import io.actd.protocol.api.KV;
+import io.actd.protocol.api.Lease;
+import io.actd.protocol.api.Maintenance;
+import io.actd.protocol.api.Watch;
+import io.actd.protocol.election.Election;
+import io.actd.protocol.health.Health;
+import io.actd.protocol.lock.Lock;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+
+/** Everything that clients can ask of a member: gRPC, JSON, metrics and health. Thread-safe. */
+public final class ApiServer {
+    private final ActorSystem<?> system;
+    private final ApiConfig config;
+    private final Memory memory;
+    private final Materializer materializer;
+    private final ClientLimits limits;
+    private final CallChain chain;
+    private final GrpcCalls calls;
+    private final HttpPages pages;
+
+    /**
+     * Loads many classes, so it is best done while the member joins its cluster.
+     *
+     * @param serving whether all client ports accept connections; health checks fail while it is false
+     */
+    public ApiServer(
+            ActorSystem<?> system, MemberApi member, ApiConfig config, ApiMetrics metrics, BooleanSupplier serving) {
+        this.system = system;
+        this.config = config;
+        this.memory = member.memory();
+        this.materializer = SystemMaterializer.get(system).materializer();
+        this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
+        var access = new Access(member, config.login());
+        var table = methods(system, member, access, config, metrics, serving, limits);
+        var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
+        this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
+        var timeout = system.settings().config().getDuration("actd.api.request-patience");
+        this.calls = new GrpcCalls(table, chain, config.maxReceiveBytes(), materializer, member, limits, timeout);
+        var gateway =
+                config.gateway() ? new Gateway(table, chain, config.maxReceiveBytes(), system, memory, timeout) : null;
+        this.pages = new HttpPages(member, config, metrics, materializer, gateway, serving);
+    }
+
+    /** The whole API as one function, which any pekko-http server can serve. It never fails. */
+    public Function<HttpRequest, CompletionStage<HttpResponse>> handler(Traffic traffic) {
+        return new FrontDoor(calls, pages, materializer, traffic);
+    }
+
+    /**
+     * Serves the {@link #handler} on Netty. The member must have joined its cluster before (spec MD-7).
+     *
+     * @throws IOException if the address cannot be bound
+     */
+    public ClientPort bind(Endpoint endpoint, Traffic traffic) throws IOException {
+        return new ClientPort(endpoint, handler(traffic), system, config, memory, limits);
+    }
+
+    private static MethodTable methods(
+            ActorSystem<?> system,
+            MemberApi member,
+            Access access,
+            ApiConfig config,
+            ApiMetrics metrics,
+            BooleanSupplier serving,
+            ClientLimits limits) {
+        var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
+        var proposer = new Proposer(member, member, access, config.maxRequestBytes());
+        var openCalls = new OpenCallBudget(member.memory().of(Memory.Holder.OPEN_CALLS), limits);
+        var lines = new Lines(member, member, member, proposer, access, openCalls);
+        var watches = new WatchService(member, access, member.memory(), limits, member.listExecutor());
+        var table = new MethodTable(metrics);
+        table.add(KV.description, new KvService(member, proposer, access, config, metrics, dispatcher));
+        table.add(Watch.description, watches);
+        table.add(Lease.description, new LeaseService(member, proposer, access, openCalls));
+        table.add(Cluster.description, new ClusterService(member, member, access, InstantSource.system()));
+        table.add(Maintenance.description, new MaintenanceService(member, member, proposer, access, config, metrics));
+        table.add(Auth.description, new AuthService(member, member, proposer, access, config.login()));
+        table.add(Lock.description, new LockService(lines));
+        table.add(Election.description, new ElectionService(lines, watches));
+        table.add(Health.description, new HealthService(serving));
+        return table;
+    }
+
+    /** Fails open streams and waiting calls with {@code etcdserver: server stopped} (spec W-33). Call it before stopping the ports. */
+    public void stop() {
+        chain.stop();
+    }
+}

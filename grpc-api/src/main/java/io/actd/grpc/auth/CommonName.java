@@ -1,0 +1,45 @@
+package io.actd.grpc.auth;
+
+import java.security.cert.X509Certificate;
+import javax.naming.NamingException;
+import javax.naming.ldap.LdapName;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** The common name of a certificate: with {@code --client-cert-auth} that of a user (spec A-20). */
+public final class CommonName {
+    private static final String OF_SESSION = CommonName.class.getName();
+    private static final Object NONE = new Object();
+
+    private CommonName() {}
+
+    /** The common name in the certificate that the client of a connection has shown; null if it has shown none. */
+    public static @Nullable String of(SSLSession session) {
+        var known = session.getValue(OF_SESSION);
+        if (known != null) return known instanceof String name ? name : null;
+        try {
+            if (!(session.getPeerCertificates()[0] instanceof X509Certificate certificate)) return null;
+            var name = of(certificate);
+            session.putValue(OF_SESSION, name);
+            return name;
+        } catch (SSLPeerUnverifiedException e) {
+            session.putValue(OF_SESSION, NONE);
+            return null;
+        }
+    }
+
+    /** The last common name if there are several, as in Go; empty if there is none. */
+    public static String of(X509Certificate certificate) {
+        var name = "";
+        try {
+            for (var part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                var found = part.toAttributes().get("CN");
+                if (found != null) name = String.valueOf(found.get());
+            }
+        } catch (NamingException e) {
+            return "";
+        }
+        return name;
+    }
+}

@@ -1,0 +1,75 @@
+package io.actd.grpc.call;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The requests of one stream for the audit log. The next answer counts as the answer to a request; for a request that creates a
+ * watch, it is the next answer that confirms a watch. Requests without an answer when the stream ends get the status of the
+ * stream.
+ */
+final class AuditedStream {
+    private static final int SMALL_BYTES = 512;
+
+    /** An entry retains its request, which has so many bytes. */
+    private record Unanswered(Audit.Entry entry, int bytes) {}
+
+    private final Audit audit;
+    private final MethodDescriptor method;
+    private final Caller caller;
+    private final Memory.Reservation memory;
+    private final Queue<Unanswered> unanswered = new ConcurrentLinkedQueue<>();
+
+    AuditedStream(Audit audit, MethodDescriptor method, Caller caller, Memory.Share calls) {
+        this.memory = calls.reserve();
+        this.audit = audit;
+        this.method = method;
+        this.caller = caller;
+    }
+
+    /** The request, once there is room for its line. */
+    <Q extends Message> CompletionStage<Q> received(Q request) {
+        boolean makesNone = request instanceof WatchRequest watch && !watch.hasCreateRequest();
+        var entry = makesNone ? null : audit.begin(method, request, caller);
+        if (entry != null) {
+            unanswered.add(new Unanswered(entry, request.getSerializedSize()));
+            if (!resize(request.getSerializedSize())) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        }
+        return audit.room().thenApply(room -> request);
+    }
+
+    void sent(Message response) {
+        if (response instanceof WatchResponse watch) {
+            if (!watch.getCreated()) return;
+            var refused = new GrpcStatus(GrpcStatus.CANCELLED, watch.getCancelReason());
+            next(watch.getCanceled() ? refused : GrpcStatus.OK, response);
+        } else {
+            next(GrpcStatus.OK, response);
+        }
+    }
+
+    private void next(GrpcStatus status, Message response) {
+        var request = unanswered.poll();
+        if (request == null) return;
+        resize(-request.bytes());
+        request.entry().ended(status, response);
+    }
+
+    /** Ordinary requests are not counted, so that a keep-alive never fails because of other calls. */
+    private synchronized boolean resize(int bytes) {
+        return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
+    }
+
+    void ended(GrpcStatus status) {
+        memory.close();
+        for (var request = unanswered.poll(); request != null; request = unanswered.poll())
+            request.entry().ended(status, null);
+    }
+}

@@ -1,0 +1,91 @@
+package io.actd.grpc.call;
+
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RemoteAddresses;
+import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.jspecify.annotations.Nullable;
+
+/** The metadata of a request, added field by field. The first value of a name counts. */
+public final class Metadata {
+    private static final String BEARER = "Bearer ";
+
+    /** Clients may write 99999999H; Pekko's timers take at most 248 days. */
+    private static final long FOREVER = TimeUnit.DAYS.toNanos(100);
+
+    private static final long MALFORMED = -1;
+
+    private @Nullable String leader;
+    private @Nullable String version;
+    private @Nullable String traceParent;
+    private @Nullable String token;
+    private @Nullable String authorization;
+    private boolean gateway;
+    private long deadlineNanos;
+
+    /** @param name in lower case; unknown names are ignored */
+    public void add(String name, String value) {
+        switch (name) {
+            case "hasleader" -> leader = leader != null ? leader : value;
+            case "client-api-version" -> version = version != null ? version : value;
+            case "traceparent" -> traceParent = traceParent != null ? traceParent : value;
+            case "token" -> token = token != null ? token : value;
+            case "authorization" -> authorization = authorization != null ? authorization : value;
+            case "grpcgateway-accept" -> gateway = true; // spec A-33
+            default -> {}
+        }
+    }
+
+    /** False if it is no timeout of gRPC (spec wire.md §8.5). */
+    public boolean addTimeout(String timeout) {
+        long nanos = nanos(timeout);
+        endAfter(nanos);
+        return nanos != MALFORMED;
+    }
+
+    /** Sets the deadline of the call, counted from now. */
+    public void endAfter(long nanos) {
+        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, FOREVER));
+    }
+
+    /** The caller that sent this metadata with the request. */
+    public Caller caller(HttpRequest request) {
+        var login = token != null ? token : authorization;
+        var tls = gateway
+                ? null
+                : request.getAttribute(AttributeKeys.sslSession)
+                        .map(SslSessionInfo::getSession)
+                        .orElse(null);
+        return new Caller(
+                request.getAttribute(AttributeKeys.remoteAddress).orElse(RemoteAddresses.UNKNOWN),
+                login != null && login.startsWith(BEARER) ? login.substring(BEARER.length()) : login, // spec A-18
+                tls,
+                "true".equals(leader),
+                version,
+                traceParent,
+                deadlineNanos,
+                request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null));
+    }
+
+    /** Digits, at most eight, and a unit: {@code 5S}, {@code 250m}; else {@link #MALFORMED}. */
+    static long nanos(String timeout) {
+        int digits = timeout.length() - 1;
+        if (digits < 1 || digits > 8) return MALFORMED;
+        long amount = 0;
+        for (int i = 0; i < digits; i++) {
+            int digit = timeout.charAt(i) - '0';
+            if (digit < 0 || digit > 9) return MALFORMED;
+            amount = amount * 10 + digit;
+        }
+        return switch (timeout.charAt(digits)) {
+            case 'H' -> TimeUnit.HOURS.toNanos(amount);
+            case 'M' -> TimeUnit.MINUTES.toNanos(amount);
+            case 'S' -> TimeUnit.SECONDS.toNanos(amount);
+            case 'm' -> TimeUnit.MILLISECONDS.toNanos(amount);
+            case 'u' -> TimeUnit.MICROSECONDS.toNanos(amount);
+            case 'n' -> amount;
+            default -> MALFORMED;
+        };
+    }
+}

@@ -1,0 +1,5 @@
+/** The operator's settings for the client ports. */
+@NullMarked
+package io.actd.grpc.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.actd.grpc.gateway;
+
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.Metadata;
+import io.actd.grpc.call.RpcFailure;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * The metadata in the headers of a JSON request (spec wire.md §8.5).
+ *
+ * @param trailers the client takes headers behind the answer, too
+ */
+record JsonHeaders(Caller caller, boolean trailers) {
+    private static final String METADATA = "grpc-metadata-";
+    private static final Map<Character, TimeUnit> TIME_UNITS = Map.of(
+            'H', TimeUnit.HOURS,
+            'M', TimeUnit.MINUTES,
+            'S', TimeUnit.SECONDS,
+            'm', TimeUnit.MILLISECONDS,
+            'u', TimeUnit.MICROSECONDS,
+            'n', TimeUnit.NANOSECONDS);
+
+    /** @param metadata fields that did not come as headers; throws {@link RpcFailure} for a malformed timeout or binary header */
+    static JsonHeaders of(HttpRequest request, Metadata metadata) {
+        boolean trailers = false;
+        var headers = ((org.apache.pekko.http.scaladsl.model.HttpRequest) request).headers();
+        for (int i = 0, n = headers.length(); i < n; i++) {
+            var header = headers.apply(i);
+            var name = header.lowercaseName();
+            if (name.startsWith(METADATA)) {
+                if (name.endsWith("-bin")) requireBase64(name, header.value());
+                var key = name.substring(METADATA.length());
+                if (key.isEmpty()) throw new RpcFailure(GrpcStatus.internal("there is an empty key in the header"));
+                metadata.add(key, header.value());
+            } else if (name.equals("authorization") || name.equals("traceparent")) {
+                metadata.add(name, header.value());
+            } else if (name.equals("te")) {
+                trailers |= header.value().toLowerCase(Locale.ROOT).contains("trailers");
+            } else if (name.equals("grpc-timeout")) {
+                addTimeout(header.value(), metadata);
+            }
+        }
+        // The certificate may be that of a proxy, and must not make all clients behind it one user.
+        metadata.add("grpcgateway-accept", "");
+        return new JsonHeaders(metadata.caller(request), trailers);
+    }
+
+    /** Any whole number and a unit, where gRPC itself takes eight digits at most. 0 and no text at all are no timeout. */
+    private static void addTimeout(String text, Metadata metadata) {
+        if (text.isEmpty()) return;
+        int digits = text.length() - 1;
+        var unit = TIME_UNITS.get(text.charAt(digits));
+        try {
+            if (unit == null) throw new NumberFormatException();
+            long amount = Long.parseLong(text, 0, digits, 10);
+            if (amount != 0) metadata.endAfter(Math.max(0, unit.toNanos(amount)));
+        } catch (NumberFormatException e) {
+            throw invalid("invalid grpc-timeout: " + text);
+        }
+    }
+
+    private static void requireBase64(String name, String value) {
+        try {
+            Base64.getDecoder().decode(value);
+        } catch (IllegalArgumentException e) {
+            int at = 0;
+            while (at < value.length() && isBase64(value.charAt(at))) at++;
+            var shown = Arrays.stream(name.split("-"))
+                    .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
+                    .collect(Collectors.joining("-"));
+            throw invalid("invalid binary header " + shown + ": illegal base64 data at input byte " + at);
+        }
+    }
+
+    private static boolean isBase64(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
+    }
+
+    private static RpcFailure invalid(String text) {
+        return new RpcFailure(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
+    }
+}

@@ -1,0 +1,223 @@
+package io.actd.grpc.gateway;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.NestedMessages;
+import io.actd.grpc.call.RpcFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads messages from JSON (spec wire.md §8.2), token by token.
+ *
+ * <p>Protobuf's {@code JsonFormat} (3.25) cannot replace it. It first builds a tree of the whole text, which takes 63 MB for a request
+ * of 1.5 MB with an array of zeros in an unknown field. It also differs from etcd on 15 of 426 recorded requests: it accepts comments,
+ * duplicate fields and numbers such as {@code 01}, and rejects line breaks in Base64.
+ */
+final class JsonReader {
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private final JsonParser in;
+    private final NestedMessages nested = new NestedMessages();
+
+    private JsonReader(JsonParser in) {
+        this.in = in;
+    }
+
+    /**
+     * The message that the first value says; what follows it is not looked at. No value at all is an empty message. Throws
+     * {@link RpcFailure} if the value can not be read.
+     */
+    static <Q extends Message> Q read(byte[] json, Parser<Q> parser) {
+        int from = 0;
+        while (from < json.length && isSpace(json[from])) from++;
+        try {
+            var empty = parser.parseFrom(ByteString.EMPTY);
+            if (from == json.length) return empty;
+            // If the text begins otherwise, the parser would guess its encoding.
+            if (json[from] != '{') throw invalid("proto: syntax error: a message has to begin with {");
+            var in = FACTORY.createParser(json, from, json.length - from);
+            in.nextToken();
+            var message = empty.newBuilderForType();
+            new JsonReader(in).fields(message);
+            @SuppressWarnings("unchecked")
+            var read = (Q) message.build();
+            in.close(); // gives its buffers back
+            return read;
+        } catch (JsonEOFException e) {
+            throw invalid("unexpected EOF");
+        } catch (JsonProcessingException e) {
+            var at = e.getLocation();
+            var where = at == null ? "" : " (line " + at.getLineNr() + ":" + at.getColumnNr() + ")";
+            throw invalid("proto: syntax error" + where + ": " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw invalid("proto: unexpected EOF");
+        }
+    }
+
+    private static boolean isSpace(byte b) {
+        return b == ' ' || b == '\n' || b == '\r' || b == '\t';
+    }
+
+    private static RpcFailure invalid(String text) {
+        return new RpcFailure(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
+    }
+
+    /** Reads the fields of a message, from after the opening brace to the closing brace. */
+    private void fields(Message.Builder message) throws IOException {
+        var type = JsonType.of(message.getDescriptorForType());
+        long seen = 0;
+        while (next() != JsonToken.END_OBJECT) {
+            var field = type.field(in.currentName());
+            var value = next();
+            if (field == null) {
+                skip();
+                continue;
+            }
+            long bit = 1L << field.getIndex();
+            if ((seen & bit) != 0) throw invalid("proto: duplicate field \"" + in.currentName() + "\"");
+            seen |= bit;
+            if (value == JsonToken.VALUE_NULL) continue;
+            var union = field.getContainingOneof();
+            if (union != null && message.hasOneof(union)) {
+                throw invalid("proto: error parsing \"" + in.currentName() + "\", oneof " + union.getFullName()
+                        + " is already set");
+            }
+            if (field.isRepeated()) list(message, field);
+            else set(message, field);
+        }
+    }
+
+    /** Skips the value of an unknown field, which must be valid JSON all the same. */
+    private void skip() throws IOException {
+        int depth = 0;
+        for (var token = in.currentToken(); ; token = next()) {
+            if (token.isStructStart()) depth++;
+            else if (token.isStructEnd()) depth--;
+            else if (token == JsonToken.VALUE_STRING && !isSound(in.getText()))
+                throw invalid("proto: invalid escape code in string");
+            if (depth == 0) return;
+        }
+    }
+
+    private JsonToken next() throws IOException {
+        var token = in.nextToken();
+        if (token == null) throw invalid("unexpected EOF");
+        return token;
+    }
+
+    private void list(Message.Builder message, FieldDescriptor field) throws IOException {
+        if (in.currentToken() != JsonToken.START_ARRAY) throw wrong(field);
+        while (next() != JsonToken.END_ARRAY) {
+            var value = value(message, field);
+            if (value != null) message.addRepeatedField(field, value);
+        }
+    }
+
+    private void set(Message.Builder message, FieldDescriptor field) throws IOException {
+        var value = value(message, field);
+        if (value != null) message.setField(field, value);
+    }
+
+    /** The value of a field; null for an unknown name of an enum value, which counts as absent. */
+    private @Nullable Object value(Message.Builder message, FieldDescriptor field) throws IOException {
+        var token = in.currentToken();
+        return switch (field.getJavaType()) {
+            case MESSAGE -> {
+                if (token != JsonToken.START_OBJECT) throw wrong(field);
+                nested.add();
+                var inner = message.newBuilderForField(field);
+                fields(inner);
+                yield inner.build();
+            }
+            case BYTE_STRING -> bytes(field, string(field));
+            case STRING -> sound(field, string(field));
+            case LONG -> number(field);
+            case INT -> smallNumber(field);
+            case BOOLEAN -> {
+                if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) throw wrong(field);
+                yield token == JsonToken.VALUE_TRUE;
+            }
+            case ENUM ->
+                token == JsonToken.VALUE_STRING
+                        ? field.getEnumType().findValueByName(sound(field, in.getText()))
+                        : field.getEnumType().findValueByNumberCreatingIfUnknown(smallNumber(field));
+            case FLOAT, DOUBLE ->
+                throw new IllegalStateException(field.getFullName() + " is of a kind etcd does not use");
+        };
+    }
+
+    private String string(FieldDescriptor field) throws IOException {
+        if (in.currentToken() != JsonToken.VALUE_STRING) throw wrong(field);
+        return in.getText();
+    }
+
+    private long number(FieldDescriptor field) throws IOException {
+        var token = in.currentToken();
+        if (!token.isNumeric() && token != JsonToken.VALUE_STRING) throw wrong(field);
+        try {
+            return JsonNumbers.parse(in.getText(), field.getType() != FieldDescriptor.Type.UINT64);
+        } catch (NumberFormatException e) {
+            throw wrong(field);
+        }
+    }
+
+    private int smallNumber(FieldDescriptor field) throws IOException {
+        long number = number(field);
+        if (number != (int) number) throw wrong(field);
+        return (int) number;
+    }
+
+    /**
+     * Reads Base64 in either alphabet, with any line breaks. A text whose length, with line breaks, is a multiple of four counts
+     * as padded, any other text as unpadded.
+     */
+    private ByteString bytes(FieldDescriptor field, String written) throws IOException {
+        var text = written.indexOf('\n') < 0 && written.indexOf('\r') < 0
+                ? written
+                : written.replace("\n", "").replace("\r", "");
+        boolean padded = written.length() % 4 == 0;
+        if (padded ? text.length() % 4 != 0 : text.indexOf('=') >= 0) throw wrong(field);
+        boolean forUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+        try {
+            var decoder = forUrls ? Base64.getUrlDecoder() : Base64.getDecoder();
+            return UnsafeByteOperations.unsafeWrap(decoder.decode(text.getBytes(StandardCharsets.ISO_8859_1)));
+        } catch (IllegalArgumentException e) {
+            throw wrong(field);
+        }
+    }
+
+    /** The text of a field; half a surrogate pair is refused. */
+    private String sound(FieldDescriptor field, String text) throws IOException {
+        if (!isSound(text)) throw wrong(field);
+        return text;
+    }
+
+    private static boolean isSound(String text) {
+        return text.codePoints()
+                .noneMatch(point -> point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE);
+    }
+
+    private RpcFailure wrong(FieldDescriptor field) throws IOException {
+        var kind = field.getType().name().toLowerCase(java.util.Locale.ROOT);
+        var text = in.getText();
+        var shown = text.length() > 64 ? text.substring(0, 64) + "…" : text;
+        return invalid("proto: invalid value for " + kind + " field " + field.getName() + ": " + shown);
+    }
+}

@@ -1,0 +1,100 @@
+package io.actd.grpc.gateway;
+
+import io.actd.grpc.call.GrpcStatus;
+import java.util.List;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** HTTP responses with JSON in them, and the headers grpc-gateway gives them. */
+final class JsonResponses {
+    private static final HttpResponse OK =
+            HttpResponse.create().addHeader(RawHeader.create("Grpc-Metadata-Content-Type", "application/grpc"));
+    private static final HttpHeader TRAILER = RawHeader.create("Trailer", "Grpc-Trailer-Content-Type");
+    private static final List<HttpHeader> LAST =
+            List.of(RawHeader.create("Grpc-Trailer-Content-Type", "application/grpc"));
+
+    /** By gRPC code (spec errors.md §10). */
+    private static final StatusCode[] STATUS = {
+        StatusCodes.OK,
+        StatusCodes.custom(499, "Client Closed Request", "", false, true),
+        StatusCodes.INTERNAL_SERVER_ERROR,
+        StatusCodes.BAD_REQUEST,
+        StatusCodes.GATEWAY_TIMEOUT,
+        StatusCodes.NOT_FOUND,
+        StatusCodes.CONFLICT,
+        StatusCodes.FORBIDDEN,
+        StatusCodes.TOO_MANY_REQUESTS,
+        StatusCodes.BAD_REQUEST,
+        StatusCodes.CONFLICT,
+        StatusCodes.BAD_REQUEST,
+        StatusCodes.NOT_IMPLEMENTED,
+        StatusCodes.INTERNAL_SERVER_ERROR,
+        StatusCodes.SERVICE_UNAVAILABLE,
+        StatusCodes.INTERNAL_SERVER_ERROR,
+        StatusCodes.UNAUTHORIZED
+    };
+
+    private JsonResponses() {}
+
+    /** @param trailers as the client asked for them: then the length is not said */
+    static HttpResponse ok(byte[] json, boolean trailers) {
+        return trailers
+                ? ok(Source.single(ByteString.fromArrayUnsafe(json)))
+                : OK.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(json)));
+    }
+
+    static HttpResponse ok(Source<ByteString, NotUsed> json) {
+        return OK.withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json));
+    }
+
+    /** The response to a stream that ended well without a message: it has neither a content type nor metadata. */
+    static HttpResponse nothing() {
+        return HttpResponse.create()
+                .withEntity(HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.empty()));
+    }
+
+    static HttpResponse failed(GrpcStatus status, boolean trailers) {
+        var json = JsonWriter.status(status);
+        var response = failed(status);
+        if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
+        Source<HttpEntity.ChunkStreamPart, NotUsed> parts = Source.from(List.of(
+                HttpEntity.ChunkStreamPart.create(ByteString.fromArrayUnsafe(json)),
+                HttpEntity.ChunkStreamPart.createLast("", LAST)));
+        return response.addHeader(TRAILER)
+                .withEntity(new org.apache.pekko.http.scaladsl.model.HttpEntity.Chunked(
+                        (org.apache.pekko.http.scaladsl.model.ContentType)
+                                (org.apache.pekko.http.javadsl.model.ContentType) ContentTypes.APPLICATION_JSON,
+                        scala(parts)));
+    }
+
+    /** The response to a stream that failed before its first message. */
+    static HttpResponse failedStream(GrpcStatus status) {
+        var line = Source.single(ByteString.fromArrayUnsafe(JsonWriter.error(status)));
+        return failed(status).withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, line));
+    }
+
+    private static HttpResponse failed(GrpcStatus status) {
+        var response = HttpResponse.create().withStatus(STATUS[status.code()]);
+        return status.code() == GrpcStatus.UNAUTHENTICATED
+                ? response.addHeader(RawHeader.create("WWW-Authenticate", status.message()))
+                : response;
+    }
+
+    @SuppressWarnings("unchecked")
+    private static org.apache.pekko.stream.scaladsl.Source<
+                    org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart, Object>
+            scala(Source<HttpEntity.ChunkStreamPart, NotUsed> parts) {
+        return (org.apache.pekko.stream.scaladsl.Source<
+                        org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart, Object>)
+                (org.apache.pekko.stream.scaladsl.Source<?, ?>) parts.asScala();
+    }
+}

@@ -1,0 +1,110 @@
+package io.actd.grpc.gateway;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.call.CallChain;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.Method;
+import io.actd.grpc.call.Pending;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.StreamResponse;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
+record JsonStreams(CallChain chain, Bodies bodies) {
+    <Q extends Message> CompletionStage<HttpResponse> serve(
+            Method.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
+        if (method.descriptor().isClientStreaming()) {
+            // Clients of HTTP/1 read no response before they have sent their whole request.
+            Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
+                    ? request.entity().getDataBytes()
+                    : Source.completionStage(bodies.whole(request, headers.caller()));
+            return lines(method, bodies.messages(body, method.requests(), headers.caller()), request, headers);
+        }
+        return bodies.whole(request, headers.caller())
+                .thenCompose(
+                        body -> lines(method, Source.single(bodies.message(body, method.requests())), request, headers))
+                .exceptionally(
+                        failure -> JsonResponses.failed(RpcFailure.of(failure).status(), headers.trailers()));
+    }
+
+    private <Q extends Message> CompletionStage<HttpResponse> lines(
+            Method.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
+        var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
+        return begin(lines, request).handle((begun, failure) -> {
+            if (failure != null)
+                return JsonResponses.failedStream(RpcFailure.of(failure).status());
+            if (begun.first().isEmpty()) return JsonResponses.nothing();
+            return JsonResponses.ok(Source.from(begun.first()).concat(withError(begun.second())));
+        });
+    }
+
+    private <Q extends Message> Source<StreamResponse, NotUsed> results(
+            Method.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
+        try {
+            return chain.serve(method, messages, caller);
+        } catch (RpcFailure failure) {
+            return Source.failed(failure);
+        }
+    }
+
+    /** Adds the error of a failed stream as the last line. */
+    private static Source<ByteString, NotUsed> withError(Source<ByteString, NotUsed> lines) {
+        return lines.recover(new PFBuilder<Throwable, ByteString>()
+                .matchAny(JsonStreams::error)
+                .build());
+    }
+
+    private static ByteString error(Throwable failure) {
+        return ByteString.fromArrayUnsafe(
+                JsonWriter.error(RpcFailure.of(failure).status()));
+    }
+
+    /**
+     * The first answer, if there is one, and the rest. The status of the response is known only with the first answer. If the
+     * client leaves before it, the stream is cancelled here; after it, the connection does that.
+     */
+    CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
+            Source<ByteString, NotUsed> answers, HttpRequest request) {
+        var running = answers.viaMat(KillSwitches.single(), Keep.right())
+                .prefixAndTail(1)
+                .toMat(Sink.head(), Keep.both())
+                .run(bodies.materializer());
+        request.getAttribute(Pending.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
+        return running.second();
+    }
+
+    /** The answers to a web socket, each in a message of its own. */
+    <Q extends Message> Source<TextMessage, NotUsed> answers(
+            Method.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
+        var messages = bodies.messages(frames, method.requests(), caller);
+        var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
+        return results(method, wanted, caller)
+                .map(JsonStreams::text)
+                .recover(new PFBuilder<Throwable, TextMessage>()
+                        .matchAny(failure -> TextMessage.create(text(error(failure))))
+                        .build());
+    }
+
+    private static TextMessage text(StreamResponse response) {
+        // Only watch responses with events come in parts. They are ASCII, so no part ends within a character.
+        return response instanceof StreamResponse.Whole whole
+                ? TextMessage.create(text(JsonLines.INSTANCE.message(whole.message())))
+                : TextMessage.create(response.encode(JsonLines.INSTANCE).map(JsonStreams::text));
+    }
+
+    private static String text(ByteString line) {
+        return line.utf8String().stripTrailing();
+    }
+}

@@ -1,0 +1,84 @@
+package io.actd.grpc.gateway;
+
+import com.fasterxml.jackson.core.JsonEncoding;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.Message;
+import io.actd.grpc.call.GrpcStatus;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/** Writes messages as JSON: names as in the {@code .proto}, defaults left out (spec wire.md §8.2). */
+final class JsonWriter {
+    private static final JsonFactory FACTORY =
+            new JsonFactoryBuilder().rootValueSeparator((String) null).build();
+
+    /** Room for a small answer besides its bytes: names, quotes, numbers in full. */
+    private static final int ROOM_BYTES = 256;
+
+    private JsonWriter() {}
+
+    interface Content {
+        void write(JsonGenerator out) throws IOException;
+    }
+
+    static byte[] message(Message message) {
+        return written(message.getSerializedSize(), out -> write(message, out));
+    }
+
+    /** One line of a stream: {@code {"result":…}}. */
+    static byte[] result(Message message) {
+        return written(message.getSerializedSize(), out -> {
+            out.writeStartObject();
+            out.writeFieldName("result");
+            write(message, out);
+            out.writeEndObject();
+            out.writeRaw('\n');
+        });
+    }
+
+    /** {@code {"code":…,"message":…}}, a {@code google.rpc.Status}. */
+    static byte[] status(GrpcStatus status) {
+        return written(status.message().length(), out -> write(status, out));
+    }
+
+    /** The last line of a stream that failed. */
+    static byte[] error(GrpcStatus status) {
+        return written(status.message().length(), out -> {
+            out.writeStartObject();
+            out.writeFieldName("error");
+            write(status, out);
+            out.writeEndObject();
+            out.writeRaw('\n');
+        });
+    }
+
+    private static void write(GrpcStatus status, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeNumberField("code", status.code());
+        if (!status.message().isEmpty()) out.writeStringField("message", status.message());
+        out.writeEndObject();
+    }
+
+    static byte[] written(int messageBytes, Content content) {
+        var bytes = new ByteArrayOutputStream(messageBytes + messageBytes / 2 + ROOM_BYTES);
+        try (var out = generator(bytes)) {
+            content.write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory does not fail to be written", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static JsonGenerator generator(OutputStream bytes) throws IOException {
+        return FACTORY.createGenerator(bytes, JsonEncoding.UTF8);
+    }
+
+    static void write(Message message, JsonGenerator out) throws IOException {
+        var bytes = message.toByteArray();
+        new JsonTranscoder(message.getDescriptorForType(), bytes.length, out).write(bytes);
+    }
+}

@@ -1,0 +1,53 @@
+package io.actd.grpc.gateway;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The method for each path (spec wire.md §1). All are called with POST. */
+final class Routes {
+    /** {@code /v3/kv/range} to {@code etcdserverpb.KV/Range}, in the order of the services. */
+    static final Map<String, String> BY_PATH = new LinkedHashMap<>();
+
+    static {
+        add("etcdserverpb.KV", "kv", "Range range, Put put, DeleteRange deleterange, Txn txn, Compact compaction");
+        add("etcdserverpb.Watch", "", "Watch watch");
+        add(
+                "etcdserverpb.Lease",
+                "lease",
+                "LeaseGrant grant, LeaseRevoke revoke, LeaseKeepAlive keepalive, LeaseTimeToLive timetolive,"
+                        + " LeaseLeases leases");
+        add("etcdserverpb.Lease", "kv/lease", "LeaseRevoke revoke, LeaseTimeToLive timetolive, LeaseLeases leases");
+        add(
+                "etcdserverpb.Cluster",
+                "cluster/member",
+                "MemberAdd add, MemberRemove remove, MemberUpdate update, MemberList list, MemberPromote promote");
+        add(
+                "etcdserverpb.Maintenance",
+                "maintenance",
+                "Alarm alarm, Status status, Defragment defragment, Hash hash, HashKV hashkv, Snapshot snapshot,"
+                        + " MoveLeader transfer-leadership, Downgrade downgrade");
+        add(
+                "etcdserverpb.Auth",
+                "auth",
+                "AuthEnable enable, AuthDisable disable, AuthStatus status, Authenticate authenticate,"
+                        + " UserAdd user/add, UserGet user/get, UserList user/list, UserDelete user/delete,"
+                        + " UserChangePassword user/changepw, UserGrantRole user/grant, UserRevokeRole user/revoke,"
+                        + " RoleAdd role/add, RoleGet role/get, RoleList role/list, RoleDelete role/delete,"
+                        + " RoleGrantPermission role/grant, RoleRevokePermission role/revoke");
+        add("v3lockpb.Lock", "lock", "Lock lock, Unlock unlock");
+        add(
+                "v3electionpb.Election",
+                "election",
+                "Campaign campaign, Proclaim proclaim, Leader leader, Observe observe, Resign resign");
+    }
+
+    private Routes() {}
+
+    private static void add(String service, String below, String methods) {
+        var prefix = below.isEmpty() ? "/v3/" : "/v3/" + below + "/";
+        for (var method : methods.split(", ")) {
+            var names = method.split(" ");
+            BY_PATH.put(prefix + names[1], service + "/" + names[0]);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.actd.grpc.http;
+
+import java.util.Arrays;
+import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.HttpHeader;
+import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
+import scala.collection.immutable.List;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Access to the HTTP side: the host names it answers to, and the origins that may read its answers (spec OP-77, OP-78). */
+final class AccessRules {
+    private static final String ANY = "*";
+    private static final List<HttpHeader> FOR_EVERYBODY = cors(ANY);
+
+    private final Set<String> origins;
+    private final Set<String> hosts;
+
+    AccessRules(Set<String> origins, Set<String> hosts) {
+        this.origins = origins;
+        this.hosts = hosts;
+    }
+
+    /** Over TLS any name is accepted, because the certificate proves more than a name. */
+    boolean answersTo(HttpRequest request) {
+        if (hosts.isEmpty()
+                || hosts.contains(ANY)
+                || request.getUri().getScheme().equals("https")) return true;
+        var host = request.getUri().host().address();
+        return hosts.contains(host);
+    }
+
+    /** Says why: the reader may be the operator who configured the list. */
+    static HttpResponse misdirected(HttpRequest request) {
+        var host = request.getUri().host().address();
+        return Page.plainText(
+                421,
+                "actd does not answer requests for the host name \"" + host + "\".\n"
+                        + "It is not in --host-whitelist, which guards against DNS rebinding (CVE-2018-5702).\n");
+    }
+
+    /** Adds the CORS headers for allowed origins. Other origins get an answer, too, but browsers do not let them read it. */
+    HttpResponse withCors(HttpRequest request, HttpResponse response) {
+        if (origins.contains(ANY)) return with(FOR_EVERYBODY, response);
+        var origin = request.getHeader("Origin").map(header -> header.value()).orElse("");
+        return origins.contains(origin) ? with(cors(origin), response) : response;
+    }
+
+    private static List<HttpHeader> cors(String origin) {
+        var headers = Arrays.<HttpHeader>asList(
+                new RawHeader("Access-Control-Allow-Origin", origin),
+                new RawHeader("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE"),
+                new RawHeader("Access-Control-Allow-Headers", "accept, content-type, authorization"));
+        return CollectionConverters.asScala(headers).toList();
+    }
+
+    /** Java's {@code addHeaders} would copy all headers several times. */
+    private static HttpResponse with(List<HttpHeader> cors, HttpResponse response) {
+        var own = (org.apache.pekko.http.scaladsl.model.HttpResponse) response;
+        return own.withHeaders(cors.prependedAll(own.headers()));
+    }
+}

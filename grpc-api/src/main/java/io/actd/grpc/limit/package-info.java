@@ -1,0 +1,8 @@
+/**
+ * Limits on the connections of clients and on what they send. {@link io.actd.grpc.limit.ClientLimits} counts clients that meet
+ * them.
+ */
+@NullMarked
+package io.actd.grpc.limit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package io.actd.grpc.rpc;
+
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.Metadata;
+import io.actd.grpc.call.RpcFailure;
+import org.apache.pekko.http.scaladsl.model.HttpHeader;
+import org.apache.pekko.http.scaladsl.model.HttpRequest;
+
+/**
+ * The metadata of a gRPC request, read in one pass.
+ *
+ * @param encoding {@code grpc-encoding}: {@code identity}, also if absent, or {@code gzip}
+ */
+record GrpcHeaders(Caller caller, String encoding) {
+    static final String IDENTITY = "identity";
+    static final String GZIP = "gzip";
+
+    /** Throws {@link RpcFailure} for a malformed timeout or an encoding not understood here (spec LM-2). */
+    static GrpcHeaders of(HttpRequest request) {
+        var headers = request.headers();
+        var metadata = new Metadata();
+        String encoding = IDENTITY;
+        for (int i = 0, n = headers.length(); i < n; i++) {
+            HttpHeader header = headers.apply(i);
+            switch (header.lowercaseName()) {
+                case "grpc-encoding" -> encoding = header.value();
+                case "grpc-timeout" -> {
+                    if (!metadata.addTimeout(header.value())) {
+                        throw new RpcFailure(GrpcStatus.internal("malformed grpc-timeout: " + header.value()));
+                    }
+                }
+                default -> metadata.add(header.lowercaseName(), header.value());
+            }
+        }
+        if (!encoding.equals(IDENTITY) && !encoding.equals(GZIP)) {
+            throw new RpcFailure(GrpcStatus.unimplemented(
+                    "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""));
+        }
+        return new GrpcHeaders(metadata.caller(request), encoding);
+    }
+}

@@ -1,0 +1,165 @@
+package io.actd.grpc.rpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.Method;
+import io.actd.grpc.call.NestedMessages;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.StreamEncoding;
+import io.actd.grpc.call.StreamResponse;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
+import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
+import org.apache.pekko.grpc.ProtobufSerializer;
+import org.apache.pekko.grpc.Trailers;
+import org.apache.pekko.grpc.javadsl.GoogleProtobufSerializer;
+import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
+import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import org.apache.pekko.japi.Function;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Converts between gRPC's wire format and messages with pekko-grpc. Responses are never compressed (spec LM-2).
+ *
+ * <p>pekko-grpc's generated handlers do the same, but their serializers cannot be replaced by one with limits, and in Java they
+ * run a stream for each unary call.
+ */
+final class Marshalling implements StreamEncoding {
+    private static final ProtobufSerializer<Message> RESPONSES = new GoogleProtobufSerializer<>(responseParser());
+
+    @SuppressWarnings("deprecation") // the type that pekko-grpc 1.1 asks for
+    private static final Function<ActorSystem, Function<Throwable, Trailers>> ERRORS =
+            system -> failure -> new Trailers(status(failure));
+
+    private final Materializer materializer;
+    private final GrpcProtocolReader reader;
+    private final GrpcProtocolWriter writer;
+
+    Marshalling(Materializer materializer) {
+        this.materializer = materializer;
+        var plain = HttpRequest.POST("/").withEntity(Answers.GRPC, ByteString.emptyByteString());
+        var protocol = GrpcMarshalling.negotiated(
+                        plain, (in, out) -> CompletableFuture.completedFuture(Pair.create(in, out)))
+                .orElseThrow()
+                .toCompletableFuture()
+                .join();
+        this.reader = protocol.first();
+        this.writer = protocol.second();
+    }
+
+    /** Responses are only written, so any parser does. */
+    @SuppressWarnings("unchecked")
+    private static Parser<Message> responseParser() {
+        return (Parser<Message>) (Parser<?>) WatchResponse.parser();
+    }
+
+    static Status status(Throwable failure) {
+        var status = RpcFailure.of(failure).status();
+        return Status.fromCodeValue(status.code()).withDescription(status.message());
+    }
+
+    /** @param frame uncompressed, and checked by {@link Frames} */
+    <Q extends Message> Q unmarshal(ByteString frame, Parser<Q> parser) {
+        // Unlike the Java API, the Scala API unmarshals a strict entity at once.
+        var entity = (HttpEntity) HttpEntities.create(Answers.GRPC, frame);
+        return org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(
+                        entity, new RequestSerializer<>(parser), materializer, reader)
+                .value()
+                .get()
+                .get();
+    }
+
+    HttpResponse marshal(Message response) {
+        return likeEtcd(GrpcMarshalling.marshal(response, RESPONSES, writer, materializer.system(), ERRORS));
+    }
+
+    HttpResponse marshalStream(Method.Streaming<?> method, Source<StreamResponse, NotUsed> responses) {
+        if (method.inParts()) return Answers.inParts(method.encode(responses, this));
+        var messages = responses.map(response -> ((StreamResponse.Whole) response).message());
+        return likeEtcd(GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
+    }
+
+    /** etcd sends {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4). */
+    static HttpResponse likeEtcd(HttpResponse response) {
+        return response.removeHeader("grpc-encoding")
+                .withEntity((ResponseEntity) response.entity().withContentType(Answers.GRPC));
+    }
+
+    @Override
+    public ByteString message(Message message) {
+        return ((HttpEntity.Strict) GrpcMarshalling.marshal(message, RESPONSES, writer, materializer.system(), ERRORS)
+                        .entity())
+                .data();
+    }
+
+    /** In Protocol Buffers, two encodings in a row are the encoding of the merged messages. */
+    @Override
+    public ByteString begin(WatchResponse head, int sizeBytes) {
+        return ByteString.fromArrayUnsafe(Frames.withPrefix(sizeBytes, head.toByteArray()));
+    }
+
+    @Override
+    public byte[] events(List<Event> events) {
+        return WatchResponse.newBuilder().addAllEvents(events).build().toByteArray();
+    }
+
+    @Override
+    public ByteString separator() {
+        return ByteString.emptyByteString();
+    }
+
+    @Override
+    public ByteString end() {
+        return ByteString.emptyByteString();
+    }
+
+    /** Limits the number of nested messages, and allows deeper nesting than protobuf's default. */
+    private static final class RequestSerializer<Q extends Message> extends GoogleProtobufSerializer<Q> {
+        /**
+         * A txn may nest as deep as its op limit allows, each level being two messages. One less than the limit for reading the log,
+         * where one more message is wrapped around it.
+         */
+        private static final int RECURSION_LIMIT = 999;
+
+        private final Parser<Q> parser;
+
+        RequestSerializer(Parser<Q> parser) {
+            super(parser);
+            this.parser = parser;
+        }
+
+        /** Copies every field, so that a single key does not keep the memory of a whole request. */
+        @Override
+        public Q deserialize(ByteString data) {
+            var bytes = data.toArrayUnsafe();
+            try {
+                if (NestedMessages.mayExceed(bytes.length))
+                    NestedMessages.check(
+                            parser.parseFrom(new byte[0]).getDescriptorForType(), CodedInputStream.newInstance(bytes));
+                var in = CodedInputStream.newInstance(bytes);
+                in.setRecursionLimit(RECURSION_LIMIT);
+                var message = parser.parseFrom(in);
+                in.checkLastTagWas(0);
+                return message;
+            } catch (IOException e) {
+                throw new RpcFailure(GrpcStatus.internal("grpc: error unmarshalling request: " + e.getMessage()));
+            }
+        }
+    }
+}

@@ -1,0 +1,396 @@
+package io.actd.grpc.service;
+
+import static io.actd.grpc.call.Permission.ANYBODY;
+import static io.actd.grpc.call.Permission.CHECKED_LATER;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.Passwords;
+import io.actd.grpc.auth.SignedTokens;
+import io.actd.grpc.auth.Tokens;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.call.Requires;
+import io.actd.actors.api.Proposals;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.Reads;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.Auth;
+import io.actd.protocol.api.AuthDisableRequest;
+import io.actd.protocol.api.AuthDisableResponse;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleAddResponse;
+import io.actd.protocol.api.AuthRoleDeleteRequest;
+import io.actd.protocol.api.AuthRoleDeleteResponse;
+import io.actd.protocol.api.AuthRoleGetRequest;
+import io.actd.protocol.api.AuthRoleGetResponse;
+import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthRoleGrantPermissionResponse;
+import io.actd.protocol.api.AuthRoleListRequest;
+import io.actd.protocol.api.AuthRoleListResponse;
+import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
+import io.actd.protocol.api.AuthRoleRevokePermissionResponse;
+import io.actd.protocol.api.AuthStatusRequest;
+import io.actd.protocol.api.AuthStatusResponse;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserAddResponse;
+import io.actd.protocol.api.AuthUserChangePasswordRequest;
+import io.actd.protocol.api.AuthUserChangePasswordResponse;
+import io.actd.protocol.api.AuthUserDeleteRequest;
+import io.actd.protocol.api.AuthUserDeleteResponse;
+import io.actd.protocol.api.AuthUserGetRequest;
+import io.actd.protocol.api.AuthUserGetResponse;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthUserGrantRoleResponse;
+import io.actd.protocol.api.AuthUserListRequest;
+import io.actd.protocol.api.AuthUserListResponse;
+import io.actd.protocol.api.AuthUserRevokeRoleRequest;
+import io.actd.protocol.api.AuthUserRevokeRoleResponse;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.actd.protocol.api.InternalAuthenticateRequest;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.auth.Permission;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.AuthState;
+import io.actd.persistence.state.Command;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** {@code etcdserverpb.Auth} (spec auth.md). Changes go through the log; reads do not. */
+public final class AuthService implements Auth {
+    /** The rights of {@code root}, whatever it was granted (spec A-12). */
+    private static final Permission EVERYTHING = Permission.newBuilder()
+            .setPermType(Permission.Type.READWRITE)
+            .setRangeEnd(ByteString.copyFrom(new byte[1]))
+            .build();
+
+    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    private static final int TOKEN_LETTERS = 16;
+
+    /** How often a login begins anew because users were changed while its password was checked. */
+    private static final int LOGIN_ATTEMPTS = 5;
+
+    private static final int NEW_CLUSTER_LOOKS = 100;
+    private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+
+    private final Reads member;
+    private final Proposals proposals;
+    private final Proposer proposer;
+    private final Access access;
+    private final Passwords passwords;
+    private final Tokens tokens;
+    private final SecureRandom random = new SecureRandom();
+
+    public AuthService(Reads member, Proposals proposals, Proposer proposer, Access access, LoginConfig config) {
+        this.member = member;
+        this.proposals = proposals;
+        this.proposer = proposer;
+        this.access = access;
+        this.passwords = new Passwords(config.bcryptCost());
+        this.tokens = config.tokens();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthEnableResponse> authEnable(AuthEnableRequest request) {
+        return change(command -> command.setAuthEnable(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthDisableResponse> authDisable(AuthDisableRequest request) {
+        return change(command -> command.setAuthDisable(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserDeleteResponse> userDelete(AuthUserDeleteRequest request) {
+        return change(command -> command.setAuthUserDelete(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserGrantRoleResponse> userGrantRole(AuthUserGrantRoleRequest request) {
+        return change(command -> command.setAuthUserGrantRole(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserRevokeRoleResponse> userRevokeRole(AuthUserRevokeRoleRequest request) {
+        return change(command -> command.setAuthUserRevokeRole(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleAddResponse> roleAdd(AuthRoleAddRequest request) {
+        return change(command -> command.setAuthRoleAdd(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleDeleteResponse> roleDelete(AuthRoleDeleteRequest request) {
+        return change(command -> command.setAuthRoleDelete(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleGrantPermissionResponse> roleGrantPermission(
+            AuthRoleGrantPermissionRequest request) {
+        return change(command -> command.setAuthRoleGrantPermission(request));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleRevokePermissionResponse> roleRevokePermission(
+            AuthRoleRevokePermissionRequest request) {
+        return change(command -> command.setAuthRoleRevokePermission(request));
+    }
+
+    @Override
+    @Requires(ANYBODY)
+    public CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request) {
+        var call = Call.current();
+        login(request, call, 1);
+        return call.response();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthStatusResponse> authStatus(AuthStatusRequest request) {
+        return read(checks -> null, this::status);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserGetResponse> userGet(AuthUserGetRequest request) {
+        return read(checks -> checks.aboutUser(request.getName()), auth -> user(request, auth));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserListResponse> userList(AuthUserListRequest request) {
+        return read(AuthChecks::root, this::users);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleGetResponse> roleGet(AuthRoleGetRequest request) {
+        return read(checks -> checks.aboutRole(request.getRole()), auth -> role(request, auth));
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthRoleListResponse> roleList(AuthRoleListRequest request) {
+        return read(AuthChecks::root, this::roles);
+    }
+
+    /** Sends a request through the log. */
+    private <R extends Message> CompletionStage<R> change(Consumer<InternalRaftRequest.Builder> command) {
+        var call = Call.current();
+        propose(call, command);
+        return call.response();
+    }
+
+    /** Reads the applied state, linearizably. */
+    private <R extends Message> CompletionStage<R> read(Access.Check check, Function<AuthState, Outcome> response) {
+        var call = Call.current();
+        logged(new StateRead(
+                call,
+                () -> access.read(
+                        call.caller(),
+                        check,
+                        () -> response.apply(member.state().auth()))));
+        return call.response();
+    }
+
+    private void propose(Call call, Consumer<InternalRaftRequest.Builder> command) {
+        propose(call, command, NEW_CLUSTER_LOOKS);
+    }
+
+    /**
+     * Proposes a change. A new cluster needs a moment to find out whether all its members know users, so this looks again for a
+     * while.
+     */
+    private void propose(Call call, Consumer<InternalRaftRequest.Builder> command, int looks) {
+        var members = member.state().members();
+        if (!members.allows(Feature.USERS)) {
+            if (members.version() != null || looks == 0) call.refuse(Refusal.NOT_CAPABLE);
+            else NEXT_LOOK.execute(() -> propose(call, command, looks - 1));
+            return;
+        }
+        var request = proposer.command();
+        command.accept(request);
+        proposer.propose(request.build(), call);
+    }
+
+    /** Spec A-6. Only a hash is replicated, and only those who may add users make this member hash. */
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserAddResponse> userAdd(AuthUserAddRequest request) {
+        var call = Call.current();
+        var hashed = request.toBuilder().clearPassword();
+        if (request.getOptions().getNoPassword()) propose(call, command -> command.setAuthUserAdd(hashed));
+        else
+            hash(
+                    request.getPassword(),
+                    call,
+                    hash -> propose(call, command -> command.setAuthUserAdd(hashed.setHashedPassword(hash))));
+        return call.response();
+    }
+
+    /** Spec A-7. Without a password, the hash that came with the request is taken. */
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AuthUserChangePasswordResponse> userChangePassword(AuthUserChangePasswordRequest request) {
+        var call = Call.current();
+        var hashed = request.toBuilder().clearPassword();
+        if (request.getPassword().isEmpty()) propose(call, command -> command.setAuthUserChangePassword(hashed));
+        else
+            hash(
+                    request.getPassword(),
+                    call,
+                    hash -> propose(
+                            call, command -> command.setAuthUserChangePassword(hashed.setHashedPassword(hash))));
+        return call.response();
+    }
+
+    private void logged(ReadTask read) {
+        member.linearizableRead(new LoggedRead(member, read));
+    }
+
+    private void hash(String password, Call call, Consumer<String> then) {
+        logged(new FreshRead(member, call, () -> {
+            if (access.refuses(call, AuthChecks::root)) return;
+            if (Passwords.isTooLong(password)) call.refuse(Refusal.PASSWORD_TOO_LONG);
+            else
+                passwords.run(
+                        call,
+                        () -> then.accept(Base64.getEncoder()
+                                .encodeToString(passwords.hash(password).getBytes(StandardCharsets.US_ASCII))));
+        }));
+    }
+
+    /** Spec A-22. */
+    private void login(AuthenticateRequest request, Call call, int attempt) {
+        member.linearizableRead(new FreshRead(member, call, () -> {
+            var auth = member.state().auth();
+            var user = auth.user(request.getName());
+            if (!auth.enabled()) call.refuse(Refusal.AUTH_NOT_ENABLED);
+            else if (user == null) call.refuse(Refusal.AUTH_FAILED);
+            else if (user.getOptions().getNoPassword()) call.refuse(Refusal.NO_PASSWORD_USER);
+            else {
+                passwords.run(call, () -> {
+                    if (Passwords.matches(
+                            request.getPassword(), user.getPassword().toStringUtf8())) {
+                        welcome(request, auth.revision(), call, attempt);
+                    } else {
+                        call.refuse(Refusal.AUTH_FAILED);
+                    }
+                });
+            }
+        }));
+    }
+
+    /** Gives out a token. The password was checked at that auth revision; if users have changed since, the login begins anew. */
+    private void welcome(AuthenticateRequest request, long authRevision, Call call, int attempt) {
+        switch (tokens) {
+            case Tokens.Simple simple -> remember(request, authRevision, call, attempt);
+            case SignedTokens signed -> {
+                boolean changed = member.state().auth().revision() != authRevision;
+                if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
+                else if (signed.canIssue()) call.ok(token(signed.issue(request.getName(), authRevision)));
+                else call.refuse(Refusal.VERIFY_ONLY_KEY);
+            }
+            case Tokens.None none -> call.refuse(Refusal.AUTH_FAILED);
+        }
+    }
+
+    private AuthenticateResponse token(String token) {
+        return AuthenticateResponse.newBuilder()
+                .setHeader(header())
+                .setToken(token)
+                .build();
+    }
+
+    /** A simple token goes through the log, because all members must know it. */
+    private void remember(AuthenticateRequest request, long authRevision, Call call, int attempt) {
+        var command = proposer.command();
+        command.getHeaderBuilder().setAuthRevision(authRevision);
+        command.setAuthenticate(InternalAuthenticateRequest.newBuilder()
+                .setName(request.getName())
+                .setSimpleToken(letters()));
+        proposals.propose(Command.of(command.build()), outcome -> {
+            boolean changed = outcome instanceof Outcome.Refused refused
+                    && (refused.refusal() == Refusal.AUTH_OLD_REVISION || refused.refusal() == Refusal.LEADER_CHANGED);
+            if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
+            else call.done(outcome);
+        });
+    }
+
+    private String letters() {
+        return random.ints(TOKEN_LETTERS, 0, LETTERS.length())
+                .mapToObj(i -> LETTERS.substring(i, i + 1))
+                .collect(Collectors.joining());
+    }
+
+    private Outcome status(AuthState auth) {
+        return Outcome.ok(AuthStatusResponse.newBuilder()
+                .setHeader(header())
+                .setEnabled(auth.enabled())
+                .setAuthRevision(auth.revision())
+                .build());
+    }
+
+    private Outcome user(AuthUserGetRequest request, AuthState auth) {
+        var user = auth.user(request.getName());
+        if (user == null) return Outcome.refused(Refusal.USER_NOT_FOUND);
+        return Outcome.ok(AuthUserGetResponse.newBuilder()
+                .setHeader(header())
+                .addAllRoles(user.getRolesList())
+                .build());
+    }
+
+    private Outcome users(AuthState auth) {
+        return Outcome.ok(AuthUserListResponse.newBuilder()
+                .setHeader(header())
+                .addAllUsers(auth.userNames())
+                .build());
+    }
+
+    private Outcome role(AuthRoleGetRequest request, AuthState auth) {
+        var role = auth.role(request.getRole());
+        if (role == null) return Outcome.refused(Refusal.ROLE_NOT_FOUND);
+        var permissions = request.getRole().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.getKeyPermissionList();
+        return Outcome.ok(AuthRoleGetResponse.newBuilder()
+                .setHeader(header())
+                .addAllPerm(permissions)
+                .build());
+    }
+
+    private Outcome roles(AuthState auth) {
+        return Outcome.ok(AuthRoleListResponse.newBuilder()
+                .setHeader(header())
+                .addAllRoles(auth.roleNames())
+                .build());
+    }
+
+    private ResponseHeader header() {
+        return member.header(member.state().store().revision());
+    }
+}

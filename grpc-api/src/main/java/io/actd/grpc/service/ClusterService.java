@@ -1,0 +1,145 @@
+package io.actd.grpc.service;
+
+import static io.actd.grpc.call.Permission.CHECKED_LATER;
+import static io.actd.grpc.call.Permission.ROOT;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.Membership;
+import io.actd.actors.api.Reads;
+import io.actd.actors.api.Reply;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.Cluster;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberAddResponse;
+import io.actd.protocol.api.MemberListRequest;
+import io.actd.protocol.api.MemberListResponse;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberPromoteResponse;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.protocol.api.MemberRemoveResponse;
+import io.actd.protocol.api.MemberUpdateRequest;
+import io.actd.protocol.api.MemberUpdateResponse;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.MemberIds;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * {@code etcdserverpb.Cluster} (spec cluster.md). Every answer lists the members as they are after the change, ascending by id
+ * (M-1), under revision 0 (M-12).
+ */
+public final class ClusterService implements Cluster {
+    private final Reads member;
+    private final Membership membership;
+    private final Access access;
+    private final InstantSource clock;
+
+    /** @param clock the time of day enters the ids of added members (spec OP-38) */
+    public ClusterService(Reads member, Membership membership, Access access, InstantSource clock) {
+        this.member = member;
+        this.membership = membership;
+        this.access = access;
+        this.clock = clock;
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<MemberAddResponse> memberAdd(MemberAddRequest request) {
+        var call = Call.current();
+        var urls = PeerUrls.normal(request.getPeerURLsList());
+        if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
+            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
+        }
+        if (access.refuses(call, AuthChecks::root)) return call.response();
+        var added = Member.newBuilder()
+                .setID(MemberIds.added(urls, clock.instant().getEpochSecond()))
+                .addAllPeerURLs(urls)
+                .setIsLearner(request.getIsLearner())
+                .build();
+        membership.changeMembers(new MemberChange.Add(added), then(call, members -> MemberAddResponse.newBuilder()
+                .setHeader(member.header(0))
+                .setMember(added)
+                .addAllMembers(members)
+                .build()));
+        return call.response();
+    }
+
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberRemoveResponse> memberRemove(MemberRemoveRequest request) {
+        var call = Call.current();
+        membership.changeMembers(
+                new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .addAllMembers(members)
+                        .build()));
+        return call.response();
+    }
+
+    /** The URLs are taken as they are (spec M-9), unless they are too long. */
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request) {
+        var call = Call.current();
+        if (PeerUrls.areTooLong(request.getPeerURLsList())) {
+            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
+        }
+        membership.changeMembers(
+                new MemberChange.Update(request.getID(), request.getPeerURLsList()),
+                then(call, members -> MemberUpdateResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .addAllMembers(members)
+                        .build()));
+        return call.response();
+    }
+
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MemberPromoteResponse> memberPromote(MemberPromoteRequest request) {
+        var call = Call.current();
+        membership.changeMembers(
+                new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .addAllMembers(members)
+                        .build()));
+        return call.response();
+    }
+
+    /** Spec M-11. */
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<MemberListResponse> memberList(MemberListRequest request) {
+        var call = Call.current();
+        var read = new StateRead(
+                call,
+                () -> access.read(
+                        call.caller(),
+                        AuthChecks::user,
+                        () -> Outcome.ok(MemberListResponse.newBuilder()
+                                .setHeader(member.header(0))
+                                .addAllMembers(member.state().members().all())
+                                .build())));
+        if (request.getLinearizable()) member.linearizableRead(read);
+        else read.run();
+        return call.response();
+    }
+
+    /** Answers with the members after the change, whether it was applied here or at the leader. */
+    private static Reply then(Call call, Function<List<Member>, Message> answer) {
+        return outcome -> {
+            switch (outcome) {
+                case Outcome.Ok ok -> call.ok(answer.apply(((MemberListResponse) ok.response()).getMembersList()));
+                case Outcome.Refused refused -> call.refuse(refused.refusal());
+            }
+        };
+    }
+}

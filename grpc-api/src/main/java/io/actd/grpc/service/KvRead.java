@@ -1,0 +1,137 @@
+package io.actd.grpc.service;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.Reads;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.ResponseReader;
+import io.actd.persistence.state.StateMachine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Range or a read-only Txn (spec TX-17) that is ready to run. A small one is answered on the thread that releases it. A long one
+ * is read on threads that may block, while its response is sent.
+ */
+record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics metrics) implements ReadTask {
+    /** The two kinds of request. */
+    sealed interface Query {
+        @Nullable
+        Refusal permitted(AuthChecks checks);
+
+        boolean isLong(StateMachine state);
+
+        /** The revision that the request names for its whole response; 0 or less for the newest. */
+        default long revision() {
+            return 0;
+        }
+
+        Message emptyResponse();
+
+        Outcome read(StateMachine state);
+
+        ResponseReader open(StateMachine state, Memory.Share memory);
+    }
+
+    record Range(RangeRequest request) implements Query {
+        @Override
+        public @Nullable Refusal permitted(AuthChecks checks) {
+            return checks.read(request);
+        }
+
+        @Override
+        public boolean isLong(StateMachine state) {
+            return state.isLong(request);
+        }
+
+        @Override
+        public long revision() {
+            return request.getRevision();
+        }
+
+        @Override
+        public Message emptyResponse() {
+            return RangeResponse.getDefaultInstance();
+        }
+
+        @Override
+        public Outcome read(StateMachine state) {
+            return state.range(request);
+        }
+
+        @Override
+        public ResponseReader open(StateMachine state, Memory.Share memory) {
+            return state.openRange(request, memory);
+        }
+    }
+
+    record Txn(TxnRequest request) implements Query {
+        @Override
+        public @Nullable Refusal permitted(AuthChecks checks) {
+            return checks.read(request);
+        }
+
+        @Override
+        public boolean isLong(StateMachine state) {
+            return state.isLong(request);
+        }
+
+        @Override
+        public Message emptyResponse() {
+            return TxnResponse.getDefaultInstance();
+        }
+
+        @Override
+        public Outcome read(StateMachine state) {
+            return state.readOnlyTxn(request);
+        }
+
+        @Override
+        public ResponseReader open(StateMachine state, Memory.Share memory) {
+            return state.openTxn(request, memory);
+        }
+    }
+
+    @Override
+    public void run() {
+        if (!query.isLong(member.state())) new StateRead(call, this::read, metrics::ranged).run();
+        else if (!access.refuses(call, query::permitted)) stream();
+    }
+
+    private void stream() {
+        var refusal = member.state().store().refusalAt(query.revision());
+        if (refusal == null) call.ok(query.emptyResponse(), this::open, member);
+        else call.refuse(refusal);
+    }
+
+    private Outcome read() {
+        return access.read(call.caller(), query::permitted, () -> query.read(member.state()));
+    }
+
+    /** Only this is timed: the rest takes as long as the client does. */
+    private ResponseReader open() {
+        long begun = System.nanoTime();
+        boolean opened = false;
+        try {
+            var reader = query.open(member.state(), call.caller().memory(Memory.Holder.REPLIES, member.memory()));
+            opened = true;
+            return reader;
+        } finally {
+            metrics.ranged(opened, System.nanoTime() - begun);
+        }
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        call.refuse(refusal);
+    }
+}

@@ -1,0 +1,82 @@
+package io.actd.grpc.service;
+
+import static io.actd.grpc.call.Permission.CHECKED_LATER;
+
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.stream.KeepAlives;
+import io.actd.actors.api.Leases;
+import io.actd.protocol.api.Lease;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseLeasesRequest;
+import io.actd.protocol.api.LeaseLeasesResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseRevokeResponse;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.persistence.state.AuthChecks;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** {@code etcdserverpb.Lease}. */
+public final class LeaseService implements Lease {
+    private final Leases leases;
+    private final Proposer proposer;
+    private final Access access;
+    private final KeepAlives keepAlives;
+
+    public LeaseService(Leases leases, Proposer proposer, Access access, OpenCallBudget budget) {
+        this.leases = leases;
+        this.proposer = proposer;
+        this.access = access;
+        this.keepAlives = new KeepAlives(leases, access, budget);
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+        var call = Call.current();
+        var command = proposer.leaseGrant(request);
+        if (!proposer.refusedForSpace(command, call)) proposer.propose(command, call);
+        return call.response();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+        var call = Call.current();
+        proposer.propose(proposer.command().setLeaseRevoke(request).build(), call);
+        return call.response();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public Source<LeaseKeepAliveResponse, NotUsed> leaseKeepAlive(Source<LeaseKeepAliveRequest, NotUsed> requests) {
+        return keepAlives.open(requests, StreamCall.current().caller());
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
+        var call = Call.current();
+        if (access.refuses(call, checks -> request.getKeys() ? checks.readAll(request.getID()) : checks.user()))
+            return call.response();
+        leases.timeToLive(request.getID(), request.getKeys(), call);
+        return call.response();
+    }
+
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
+        var call = Call.current();
+        if (!access.refuses(call, AuthChecks::readAllLeases)) leases.leases(call);
+        return call.response();
+    }
+}

@@ -1,0 +1,262 @@
+package io.actd.grpc.service;
+
+import static io.actd.grpc.call.Permission.CHECKED_LATER;
+import static io.actd.grpc.call.Permission.ROOT;
+import static io.actd.grpc.call.Permission.USER;
+
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.stream.Snapshots;
+import io.actd.actors.api.Membership;
+import io.actd.actors.api.Reads;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.AlarmMember;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AlarmResponse;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.DefragmentResponse;
+import io.actd.protocol.api.DowngradeRequest;
+import io.actd.protocol.api.DowngradeResponse;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.HashRequest;
+import io.actd.protocol.api.HashResponse;
+import io.actd.protocol.api.Maintenance;
+import io.actd.protocol.api.MoveLeaderRequest;
+import io.actd.protocol.api.MoveLeaderResponse;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.SnapshotResponse;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.membership.DowngradeInfoSetRequest;
+import io.actd.persistence.state.AuthChecks;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code etcdserverpb.Maintenance}. */
+public final class MaintenanceService implements Maintenance {
+    /** {@code 3.6} or {@code 3.6.0}, to which more may be added: {@code 3.6.0-rc.1}. */
+    private static final Pattern VERSION =
+            Pattern.compile("\\d{1,4}\\.\\d{1,4}(\\.\\d+(-[0-9A-Za-z.-]*)?(\\+[0-9A-Za-z.-]*)?)?");
+
+    private static final Logger log = LoggerFactory.getLogger(MaintenanceService.class);
+
+    private final Reads member;
+    private final Membership membership;
+    private final ApiConfig config;
+    private final Proposer proposer;
+    private final Access access;
+    private final ApiMetrics metrics;
+    private final AtomicBoolean defragmenting = new AtomicBoolean();
+
+    public MaintenanceService(
+            Reads member,
+            Membership membership,
+            Proposer proposer,
+            Access access,
+            ApiConfig config,
+            ApiMetrics metrics) {
+        this.metrics = metrics;
+        this.member = member;
+        this.membership = membership;
+        this.config = config;
+        this.proposer = proposer;
+        this.access = access;
+    }
+
+    /** Local, without quorum, on learners too (spec MT-9, MT-10). */
+    @Override
+    @Requires(value = USER, voter = false)
+    public CompletionStage<StatusResponse> status(StatusRequest request) {
+        var state = member.state();
+        var raft = member.status();
+        var storageVersion = state.members().storageVersion();
+        var response = StatusResponse.newBuilder()
+                .setHeader(member.header(state.store().revision()))
+                .setVersion(config.serverVersion())
+                .setDbSize(state.dbSizeBytes())
+                .setDbSizeInUse(state.dbSizeInUseBytes())
+                .setDbSizeQuota(Math.max(0, config.quotaBytes()))
+                .setLeader(raft.leader())
+                .setRaftIndex(raft.commitIndex())
+                .setRaftTerm(raft.term())
+                .setRaftAppliedIndex(state.appliedIndex())
+                .setIsLearner(member.isLearner())
+                .setStorageVersion(storageVersion == null ? "" : storageVersion)
+                .setDowngradeInfo(state.members().downgradeInfo());
+        if (!raft.hasLeader()) response.addErrors(Refusal.NO_LEADER.text());
+        if (state.isCorrupt()) response.addErrors(Refusal.STORE_CORRUPT.text());
+        for (var alarm : state.alarms().active(AlarmType.NONE)) response.addErrors(text(alarm));
+        return CompletableFuture.completedFuture(response.build());
+    }
+
+    private static String text(AlarmMember alarm) {
+        var member = alarm.getMemberID() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " ";
+        return member + "alarm:" + alarm.getAlarm();
+    }
+
+    /** Reading the alarms needs no log entry, but must be linearizable (spec MT-2). */
+    @Override
+    @Requires(CHECKED_LATER)
+    public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
+        var call = Call.current();
+        switch (request.getAction()) {
+            case GET ->
+                member.linearizableRead(new LoggedRead(
+                        member,
+                        new StateRead(
+                                call,
+                                () -> access.read(
+                                        call.caller(), AuthChecks::user, () -> activeAlarms(request.getAlarm())))));
+            case ACTIVATE, DEACTIVATE ->
+                proposer.propose(proposer.command().setAlarm(request).build(), call);
+            case UNRECOGNIZED -> {
+                if (!access.refuses(call, AuthChecks::root)) call.refuse(Refusal.INVALID_ALARM_ACTION); // spec MT-4
+            }
+        }
+        return call.response();
+    }
+
+    private Outcome activeAlarms(AlarmType type) {
+        return Outcome.ok(AlarmResponse.newBuilder()
+                .setHeader(member.header(member.state().store().revision()))
+                .addAllAlarms(member.state().alarms().active(type))
+                .build());
+    }
+
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<HashResponse> hash(HashRequest request) {
+        var call = Call.current();
+        member.blockingExecutor()
+                .execute(new StateRead(
+                        call, () -> member.state().hash(), (success, nanos) -> metrics.hashed(false, nanos)));
+        return call.response();
+    }
+
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<HashKVResponse> hashKV(HashKVRequest request) {
+        var call = Call.current();
+        member.blockingExecutor()
+                .execute(new StateRead(
+                        call, () -> member.state().hashKv(request), (success, nanos) -> metrics.hashed(true, nanos)));
+        return call.response();
+    }
+
+    /** Gives the space of removed rows back while other requests go on (spec MT-11). */
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<DefragmentResponse> defragment(DefragmentRequest request) {
+        var call = Call.current();
+        if (!defragmenting.compareAndSet(false, true)) {
+            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+        }
+        // A compaction under way still removes rows.
+        member.afterCompaction(() -> member.blockingExecutor().execute(() -> reclaimSpace(call)));
+        return call.response();
+    }
+
+    private void reclaimSpace(Call call) {
+        try {
+            long before = member.state().dbSizeBytes();
+            // Pauses for half of the time, because writes need the same disk.
+            member.state().defragment(LockSupport::parkNanos);
+            log.atInfo()
+                    .addKeyValue("current-db-size-bytes-diff", member.state().dbSizeBytes() - before)
+                    .log("finished defragmenting");
+            call.ok(DefragmentResponse.getDefaultInstance());
+        } catch (RuntimeException e) {
+            call.broken(e);
+        } finally {
+            defragmenting.set(false);
+        }
+    }
+
+    @Override
+    @Requires(value = CHECKED_LATER, voter = false)
+    public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
+        var caller = StreamCall.current().caller();
+        RpcFailure.check(access.refusal(caller, AuthChecks::root));
+        return Snapshots.of(member, caller.memory(Memory.Holder.REPLIES, member.memory()));
+    }
+
+    /** Spec MT-16. */
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<DowngradeResponse> downgrade(DowngradeRequest request) {
+        var call = Call.current();
+        switch (request.getAction()) {
+            case VALIDATE ->
+                member.linearizableRead(new FreshRead(member, call, () -> {
+                    var refusal = refusal(request.getVersion());
+                    if (refusal == null) downgradeAnswered(call);
+                    else call.refuse(refusal);
+                }));
+            case ENABLE ->
+                member.linearizableRead(new FreshRead(member, call, () -> {
+                    var refusal = refusal(request.getVersion());
+                    if (refusal == null)
+                        setDowngrade(
+                                true, ServerVersion.parse(request.getVersion()).ofEtcd(), call);
+                    else call.refuse(refusal);
+                }));
+            case CANCEL -> setDowngrade(false, "", call);
+            case UNRECOGNIZED -> call.refuse(Refusal.UNKNOWN_METHOD);
+        }
+        return call.response();
+    }
+
+    private @Nullable Refusal refusal(String target) {
+        if (!VERSION.matcher(target).matches()) return Refusal.DOWNGRADE_FORMAT;
+        var members = member.state().members();
+        var cluster = members.version();
+        if (cluster == null) return Refusal.CLUSTER_VERSION_UNKNOWN;
+        var wanted = ServerVersion.parse(target);
+        if (wanted.major() != cluster.major() || wanted.minor() != cluster.minor() - 1) return Refusal.DOWNGRADE_TARGET;
+        return members.downgradeInfo().getEnabled() ? Refusal.DOWNGRADE_IN_PROGRESS : null;
+    }
+
+    private void setDowngrade(boolean enabled, String version, Call call) {
+        var info = DowngradeInfoSetRequest.newBuilder().setEnabled(enabled).setVer(version);
+        proposer.propose(proposer.command().setDowngradeInfoSet(info).build(), call.caller(), outcome -> {
+            if (outcome instanceof Outcome.Refused) call.done(outcome);
+            else downgradeAnswered(call);
+        });
+    }
+
+    private void downgradeAnswered(Call call) {
+        var version = member.state().members().version();
+        call.ok(DowngradeResponse.newBuilder()
+                .setHeader(member.header(member.state().store().revision()))
+                .setVersion(version == null ? "" : version.major() + "." + version.minor())
+                .build());
+    }
+
+    /** Only the leader itself does it (spec MT-12). */
+    @Override
+    @Requires(ROOT)
+    public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
+        var call = Call.current();
+        if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
+        else call.refuse(Refusal.NOT_LEADER);
+        return call.response();
+    }
+}

@@ -1,0 +1,140 @@
+package io.actd.grpc.service;
+
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Call;
+import io.actd.grpc.call.Caller;
+import io.actd.actors.api.Proposals;
+import io.actd.actors.api.Reads;
+import io.actd.actors.api.Reply;
+import io.actd.actors.member.SpaceAlarm;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.HeapCost;
+import io.actd.persistence.state.Identity;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Turns requests into replicated commands: id, quota, size, proposal. */
+public final class Proposer {
+    private final Reads member;
+    private final Proposals proposals;
+    private final Access access;
+    private final int maxRequestBytes;
+    private final StateLimits limits;
+    private final AtomicBoolean raisingAlarm = new AtomicBoolean();
+
+    public Proposer(Reads member, Proposals proposals, Access access, int maxRequestBytes) {
+        this.member = member;
+        this.proposals = proposals;
+        this.access = access;
+        this.maxRequestBytes = maxRequestBytes;
+        this.limits = new StateLimits(member);
+    }
+
+    /** A command with a fresh id and nothing else yet (spec FM-41). */
+    public InternalRaftRequest.Builder command() {
+        return command(Identity.NOBODY);
+    }
+
+    /** As above. If the caller is known at once, the command names it, and {@link #propose} need not copy the command. */
+    InternalRaftRequest.Builder command(Caller caller) {
+        var who = access.who(caller);
+        return command(who == null ? Identity.NOBODY : who);
+    }
+
+    private InternalRaftRequest.Builder command(Identity who) {
+        return InternalRaftRequest.newBuilder().setHeader(headerFor(who).setID(proposals.nextRequestId()));
+    }
+
+    private static RequestHeader.Builder headerFor(Identity who) {
+        return RequestHeader.newBuilder().setUsername(who.user()).setAuthRevision(who.authRevision());
+    }
+
+    /** A command that grants a lease. If the client leaves the id to the server, it is positive (spec L-1). */
+    public InternalRaftRequest leaseGrant(LeaseGrantRequest request) {
+        var complete = request.toBuilder()
+                .setID(request.getID() == 0 ? freshLeaseId() : request.getID())
+                .setTTL(Math.max(member.state().minLeaseTtlSeconds(), request.getTTL()));
+        return command().setLeaseGrant(complete).build();
+    }
+
+    private long freshLeaseId() {
+        long id = proposals.nextRequestId() & Long.MAX_VALUE;
+        return id == 0 ? freshLeaseId() : id;
+    }
+
+    /**
+     * Replicates a command that was checked, on behalf of the caller, whose rights are looked at when it is applied (spec O-2).
+     * While NOSPACE is in force here, commands that it stops do not get into the log: they would be refused when they are applied
+     * (spec MT-7), and would take what space is left for the logs. A member that lags still refuses until it has applied the end
+     * of the alarm.
+     */
+    public void propose(InternalRaftRequest request, Caller caller, Reply reply) {
+        if (!member.state().auth().enabled() || request.getHeader().getAuthRevision() != 0) {
+            propose(request, reply);
+            return;
+        }
+        access.identify(caller, reply, who -> {
+            var header = headerFor(who).setID(request.getHeader().getID());
+            propose(request.toBuilder().setHeader(header).build(), reply);
+        });
+    }
+
+    /** As above; the call itself is answered. */
+    void propose(InternalRaftRequest request, Call call) {
+        propose(request, call, call);
+    }
+
+    /** As above, for that call. */
+    void propose(InternalRaftRequest request, Call call, Reply reply) {
+        call.proposed(request.getHeader().getID());
+        propose(request, call.caller(), reply);
+    }
+
+    private void propose(InternalRaftRequest request, Reply reply) {
+        var command = Command.of(request);
+        if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(Refusal.REQUEST_TOO_LARGE));
+        else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(Refusal.NO_SPACE));
+        else propose(command, HeapCost.of(request), reply);
+    }
+
+    private void propose(Command command, HeapCost cost, Reply reply) {
+        if (cost.bytes() == 0) {
+            proposals.propose(command, reply);
+            return;
+        }
+        var refusal = limits.reserve(cost);
+        if (refusal != null) {
+            reply.done(Outcome.refused(refusal));
+            return;
+        }
+        proposals.propose(command, reply.after(() -> limits.release(cost)));
+    }
+
+    /**
+     * True if there is no space for the request, in the quota or on the heap. {@code reply} then gets the refusal after the member
+     * has raised its NOSPACE alarm, so that a client that reads the refusal finds the alarm, too (spec MT-6).
+     */
+    public boolean refusedForSpace(InternalRaftRequest request, Reply reply) {
+        boolean heapFull = !limits.fits(HeapCost.of(request));
+        var refusal = heapFull ? Refusal.NO_SPACE : member.state().spaceRefusal(request);
+        if (refusal == null) return false;
+        var outcome = Outcome.refused(refusal);
+        boolean alarmMissing =
+                refusal == Refusal.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
+        if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
+            if (heapFull) SpaceAlarm.logHeapFull(member);
+            proposals.propose(SpaceAlarm.of(member, proposals), raised -> {
+                raisingAlarm.set(false);
+                reply.done(outcome);
+            });
+        } else {
+            reply.done(outcome);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,52 @@
+package io.actd.grpc.service;
+
+import io.actd.actors.api.Reads;
+import io.actd.persistence.environment.Memory.Holder;
+import io.actd.protocol.Refusal;
+import io.actd.persistence.state.HeapCost;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps proposals from growing the replicated state beyond its part of the heap. The check must come before the log, because applying
+ * an entry may not depend on a member's heap. Thread-safe.
+ */
+final class StateLimits {
+    private final Reads member;
+    private final AtomicLong pendingStateBytes = new AtomicLong();
+    private final AtomicLong pendingAuthBytes = new AtomicLong();
+
+    StateLimits(Reads member) {
+        this.member = member;
+    }
+
+    /** Whether the applied state has room for this much more. */
+    boolean fits(HeapCost cost) {
+        return cost.bytes() == 0 || cost.bytes() <= freeBytes(cost);
+    }
+
+    /** Reserves room for a proposal until {@link #release}. Returns the error if there is none, else null. */
+    @Nullable
+    Refusal reserve(HeapCost cost) {
+        if (!fits(cost)) return cost.holder() == Holder.STATE ? Refusal.NO_SPACE : Refusal.AUTH_STORE_FULL;
+        long before = pending(cost).getAndAdd(cost.bytes());
+        // All members propose at the same time, so each may use only its part of what is free.
+        int members = member.state().members().all().size();
+        if (before == 0 || (before + cost.bytes()) * members <= freeBytes(cost)) return null;
+        release(cost);
+        return Refusal.TOO_MANY_REQUESTS;
+    }
+
+    void release(HeapCost cost) {
+        pending(cost).addAndGet(-cost.bytes());
+    }
+
+    private long freeBytes(HeapCost cost) {
+        var share = member.memory().of(cost.holder());
+        return share.limitBytes() - share.heldBytes();
+    }
+
+    private AtomicLong pending(HeapCost cost) {
+        return cost.holder() == Holder.STATE ? pendingStateBytes : pendingAuthBytes;
+    }
+}

@@ -1,0 +1,41 @@
+package io.actd.grpc.service;
+
+import io.actd.grpc.call.Call;
+import io.actd.actors.api.ReadTask;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import java.util.function.Supplier;
+
+/**
+ * A read of the applied state whose outcome answers a call.
+ *
+ * @param timed told how long the read took
+ */
+record StateRead(Call call, Supplier<Outcome> read, Timed timed) implements ReadTask, Runnable {
+    /** Receives the time that a read took. */
+    interface Timed {
+        void took(boolean success, long nanos);
+    }
+
+    /** A read whose time is not measured. */
+    StateRead(Call call, Supplier<Outcome> read) {
+        this(call, read, (success, nanos) -> {});
+    }
+
+    @Override
+    public void run() {
+        try {
+            long begun = System.nanoTime();
+            var outcome = read.get();
+            timed.took(outcome instanceof Outcome.Ok, System.nanoTime() - begun);
+            call.done(outcome);
+        } catch (RuntimeException e) {
+            call.broken(e);
+        }
+    }
+
+    @Override
+    public void refused(Refusal refusal) {
+        call.refuse(refusal);
+    }
+}

@@ -1,0 +1,256 @@
+package io.actd.grpc.stream;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.actd.grpc.auth.Access;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.metrics.Limit;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCancelRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchProgressRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchOutlet;
+import io.actd.actors.watch.WatchStream;
+import io.actd.actors.watch.Watches;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins one Watch RPC to its stream actor: requests go in, a bounded number unacknowledged; answers come out, one
+ * batch at a time, so the actor learns how fast the client reads (spec W-32).
+ *
+ * <p>The stream and each watch are charged to the {@link WatchBudget} of the connection, a watch from the arrival of its request
+ * until it ends.
+ *
+ * <p>The client's half-close ends nothing (spec W-34). However the RPC ends, the actor is told {@link
+ * WatchStream.Closed} once, even if it was made only afterwards.
+ */
+final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse>> {
+    private static final int MAX_UNACKNOWLEDGED = 16;
+
+    /** Heap of an idle stream: its actor, its stages, and its queued cancel and progress requests. */
+    private static final long STREAM_BYTES = 16 << 10;
+
+    /** Heap of a watch in its stream and in the hub, without its keys. */
+    private static final long WATCH_BYTES = 640;
+
+    /** What all streams of a member use. */
+    record Shared(Watches watches, Access access, WatchBudget budget, ClientLimits limits) {}
+
+    private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
+    private final Outlet<WatchResponse> out = Outlet.create("WatchBridge.out");
+    private final FlowShape<WatchRequest, WatchResponse> shape = FlowShape.of(in, out);
+    private final Shared shared;
+    private final Caller caller;
+    private final Function<StoredResponse, WatchResponse> fromStore;
+
+    WatchBridge(Shared shared, Caller caller, Function<StoredResponse, WatchResponse> fromStore) {
+        this.shared = shared;
+        this.caller = caller;
+        this.fromStore = fromStore;
+    }
+
+    /** The keys count twice: the hub keeps those of the first watch on a range for as long as the range has any watch. */
+    private static long watchBytes(int keyBytes) {
+        return WATCH_BYTES + 2L * keyBytes;
+    }
+
+    /** The same request without unknown fields and repeated filters, which could make it as large as a message may be. */
+    private static WatchRequest trimmed(WatchRequest request) {
+        var trimmed = WatchRequest.newBuilder();
+        switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> {
+                var create = request.getCreateRequest();
+                var builder = create.toBuilder()
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .clearFilters();
+                for (var filter :
+                        List.of(WatchCreateRequest.FilterType.NOPUT, WatchCreateRequest.FilterType.NODELETE)) {
+                    if (create.getFiltersList().contains(filter)) builder.addFilters(filter);
+                }
+                trimmed.setCreateRequest(builder);
+            }
+            case CANCEL_REQUEST ->
+                trimmed.setCancelRequest(WatchCancelRequest.newBuilder()
+                        .setWatchId(request.getCancelRequest().getWatchId()));
+            case PROGRESS_REQUEST -> trimmed.setProgressRequest(WatchProgressRequest.getDefaultInstance());
+            case REQUESTUNION_NOT_SET -> {}
+        }
+        return trimmed.build();
+    }
+
+    @Override
+    public FlowShape<WatchRequest, WatchResponse> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends GraphStageLogic implements WatchOutlet {
+        private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
+        private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
+        private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
+        private final AsyncCallback<Queue<WatchResponse>> onBatch = createAsyncCallback(this::startBatch);
+        private final AsyncCallback<WatchStream.Request> onKnown = createAsyncCallback(this::deliver);
+        private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
+        private final WatchBudget.Account account = shared.budget().open(caller.connection());
+
+        private @Nullable ActorRef<WatchStream.Command> stream;
+        private int unacknowledged;
+        /** A request waits until this member knows its caller. */
+        private boolean identifying;
+        /** The rest of the batch; null between batches. */
+        private @Nullable Queue<WatchResponse> batch;
+
+        Logic() {
+            super(shape);
+            var handler = new AbstractInOutHandler() {
+                @Override
+                public void onPush() {
+                    receive(trimmed(grab(in)));
+                }
+
+                @Override
+                public void onPull() {
+                    sendNext();
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    // spec W-34
+                }
+            };
+            setHandler(in, handler);
+            setHandler(out, handler);
+        }
+
+        @Override
+        public void preStart() {
+            if (!take(STREAM_BYTES)) {
+                failStage(new RpcFailure(Refusal.TOO_MANY_WATCHES));
+                return;
+            }
+            opened.whenComplete((ref, failure) -> {
+                if (failure == null) onOpened.invoke(ref);
+                else onFailed.invoke(failure);
+            });
+            shared.watches().watchHub().tell(new WatchHub.Open(this, opened));
+        }
+
+        @Override
+        public void postStop() {
+            account.close();
+            opened.thenAccept(ref -> ref.tell(WatchStream.Closed.INSTANCE));
+        }
+
+        // From the stream actor's thread.
+
+        @Override
+        public void send(List<WatchResponse> responses) {
+            onBatch.invoke(new ArrayDeque<>(responses));
+        }
+
+        @Override
+        public void sendStored(StoredResponse response) {
+            onBatch.invoke(new ArrayDeque<>(List.of(fromStore.apply(response))));
+        }
+
+        @Override
+        public void released(int keyBytes) {
+            account.free(watchBytes(keyBytes));
+        }
+
+        @Override
+        public @Nullable Refusal refusal(RangeRequest range) {
+            return shared.access().refusal(caller, checks -> checks.check(range));
+        }
+
+        @Override
+        public void fail(Refusal refusal) {
+            onFailed.invoke(new RpcFailure(refusal));
+        }
+
+        private void acknowledge() {
+            onAccepted.invoke(this);
+        }
+
+        // From the stage's thread.
+
+        private void opened(ActorRef<WatchStream.Command> ref) {
+            stream = ref;
+            requestMore();
+        }
+
+        private boolean take(long bytes) {
+            if (account.tryTake(bytes)) return true;
+            shared.limits().met(Limit.WATCHES, caller.address());
+            return false;
+        }
+
+        private void receive(WatchRequest received) {
+            var create = received.getCreateRequest();
+            boolean overLimit = received.hasCreateRequest()
+                    && !take(watchBytes(
+                            create.getKey().size() + create.getRangeEnd().size()));
+            var request = new WatchStream.Request(
+                    overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);
+            identifying = true;
+            shared.access().onceKnown(caller, () -> onKnown.invoke(request), this::fail);
+        }
+
+        private void deliver(WatchStream.Request request) {
+            if (stream == null) return; // nothing is pulled before the stream actor is there
+            identifying = false;
+            unacknowledged++;
+            stream.tell(request);
+            requestMore();
+        }
+
+        private void accepted() {
+            unacknowledged--;
+            requestMore();
+        }
+
+        private void requestMore() {
+            if (!identifying && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
+        }
+
+        private void startBatch(Queue<WatchResponse> responses) {
+            batch = responses;
+            if (isAvailable(out)) sendNext();
+        }
+
+        /** A batch is delivered at the pull after its last response: until then that response takes memory downstream. */
+        private void sendNext() {
+            if (batch == null) return;
+            if (!batch.isEmpty()) {
+                push(out, batch.remove());
+                return;
+            }
+            batch = null;
+            if (stream != null) stream.tell(WatchStream.Delivered.INSTANCE);
+        }
+    }
+}

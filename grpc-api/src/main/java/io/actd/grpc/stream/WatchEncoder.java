@@ -1,0 +1,117 @@
+package io.actd.grpc.stream;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.StreamEncoding;
+import io.actd.grpc.call.StreamResponse;
+import io.actd.persistence.backend.BackendClosed;
+import io.actd.persistence.mvcc.ReadOvertaken;
+import io.actd.protocol.Refusal;
+import io.actd.actors.watch.StoredResponse;
+import java.lang.ref.SoftReference;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands large watch responses to their connections in parts of {@link #PART_BYTES}. Thread-safe.
+ *
+ * <p>A client that stops reading a {@link StoredResponse} holds one part, even in the middle of a large value: the encoded event
+ * is only softly reachable, and is read again if the garbage collector has taken it. Streams that send the same event at the same
+ * time share its encoding.
+ */
+final class WatchEncoder {
+    private static final int PART_BYTES = StreamResponse.PART_BYTES;
+
+    private record EventId(StreamEncoding encoding, long revision, int sub, boolean hasPrevKv) {}
+
+    private final Cache<EventId, byte[]> largeEvents =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+    private final Executor reads;
+
+    /** @param reads runs the reads of the store */
+    WatchEncoder(Executor reads) {
+        this.reads = reads;
+    }
+
+    StreamResponse.InParts of(StoredResponse response) {
+        int size = Math.toIntExact(response.sizeBytes());
+        return new StreamResponse.InParts(
+                size,
+                encoding -> Source.unfoldAsync(
+                        new Cursor(response, encoding, encoding.begin(response.head(), size)),
+                        cursor -> CompletableFuture.supplyAsync(
+                                () -> Optional.ofNullable(cursor.next()).map(part -> Pair.create(cursor, part)),
+                                reads)));
+    }
+
+    /** How far one response is sent. One thread at a time. */
+    private final class Cursor {
+        private final StoredResponse response;
+        private final StreamEncoding encoding;
+        /** What goes before the next slice. */
+        private ByteString prefix;
+
+        private int position;
+        private int nextPosition;
+        /** The encoding of the slice at {@link #position}, and how much of it is sent. */
+        private SoftReference<byte[]> encoded = new SoftReference<>(null);
+
+        private int offset;
+
+        Cursor(StoredResponse response, StreamEncoding encoding, ByteString begin) {
+            this.response = response;
+            this.encoding = encoding;
+            this.prefix = begin;
+            this.position = response.start();
+        }
+
+        /** The next part; null at the end. Blocking I/O. */
+        @Nullable
+        ByteString next() {
+            byte[] bytes = encoded.get();
+            while (bytes == null && position != StoredResponse.END) bytes = read();
+            if (bytes == null) return null;
+            int length = Math.min(PART_BYTES, bytes.length - offset);
+            var part = ByteString.fromArray(bytes, offset, length);
+            if (offset == 0) part = prefix.concat(part);
+            offset += length;
+            if (offset < bytes.length) return part;
+            prefix = encoding.separator();
+            position = nextPosition;
+            offset = 0;
+            encoded.clear();
+            return position == StoredResponse.END ? part.concat(encoding.end()) : part;
+        }
+
+        /** Null if the slice has no event: then it is skipped. The last slice always has one. */
+        private byte @Nullable [] read() {
+            StoredResponse.Slice slice;
+            try {
+                slice = response.read(position, PART_BYTES);
+            } catch (ReadOvertaken | BackendClosed e) {
+                throw new RpcFailure(Refusal.WATCH_INTERRUPTED);
+            }
+            nextPosition = slice.next();
+            if (slice.events().isEmpty()) {
+                position = nextPosition;
+                return null;
+            }
+            byte[] bytes = encode(slice);
+            encoded = new SoftReference<>(bytes);
+            return bytes;
+        }
+
+        private byte[] encode(StoredResponse.Slice slice) {
+            var first = slice.events().getFirst();
+            if (first.getSerializedSize() <= PART_BYTES) return encoding.events(slice.events());
+            var id = new EventId(encoding, first.getKv().getModRevision(), slice.sub(), first.hasPrevKv());
+            return largeEvents.get(id, same -> encoding.events(slice.events()));
+        }
+    }
+}

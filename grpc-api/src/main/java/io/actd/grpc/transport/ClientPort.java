@@ -1,0 +1,195 @@
+package io.actd.grpc.transport;
+
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.limit.ClientLimits;
+import io.actd.persistence.environment.Memory;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SystemMaterializer;
+
+/** A listening socket with its connections and threads. It closes with the actor system at the latest. Thread-safe. */
+public final class ClientPort {
+    /** Event loops and TLS handshakes each get half of the processors, so neither can take them all from Raft. */
+    private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
+    /** A user event: the connection takes no new request, and closes after its last response. */
+    enum Event {
+        SHUTDOWN
+    }
+
+    final Endpoint endpoint;
+    final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+    final PortSettings settings;
+    final Memory memory;
+    final ClientLimits limits;
+    final Materializer materializer;
+
+    /** A connection has at most one task in its queue. */
+    final ExecutorService handshakes =
+            Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("actd-tls-handshake", true));
+
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
+            THREADS, new DefaultThreadFactory("actd-client-io", true), NioIoHandler.newFactory());
+    private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private final CompletableFuture<Done> closed = new CompletableFuture<>();
+    private final Channel listener;
+    private final SocketAddress address;
+
+    /**
+     * Binds the address and begins to serve.
+     *
+     * @param handler runs on an event loop; must not block, throw or fail
+     * @throws IOException if the address cannot be bound
+     */
+    public ClientPort(
+            Endpoint endpoint,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+            ActorSystem<?> system,
+            ApiConfig config,
+            Memory memory,
+            ClientLimits limits)
+            throws IOException {
+        this.endpoint = endpoint;
+        this.handler = handler;
+        this.settings = PortSettings.of(system.settings().config(), config);
+        this.memory = memory;
+        this.limits = limits;
+        this.materializer = SystemMaterializer.get(system).materializer();
+        loops.terminationFuture().addListener(terminated -> closed.complete(Done.getInstance()));
+        try {
+            this.listener = bind();
+        } catch (IOException e) {
+            close().join();
+            throw e;
+        }
+        this.address = listener.localAddress();
+        system.classicSystem().registerOnTermination((Runnable) () -> close().join());
+    }
+
+    private Channel bind() throws IOException {
+        var bootstrap = new ServerBootstrap()
+                .group(loops)
+                .option(ChannelOption.SO_BACKLOG, settings.backlog())
+                .handler(new ConnectionLimit())
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        serve(channel);
+                    }
+                });
+        if (endpoint.address() instanceof UnixDomainSocketAddress unix) {
+            deleteIfStale(unix);
+            bootstrap.channel(NioServerDomainSocketChannel.class);
+        } else {
+            bootstrap.channel(NioServerSocketChannel.class);
+        }
+        var bound = bootstrap.bind(endpoint.address()).awaitUninterruptibly();
+        if (bound.isSuccess()) return bound.channel();
+        throw bound.cause() instanceof IOException e ? e : new IOException(bound.cause());
+    }
+
+    /** A process that crashes leaves its socket file behind. Regular files and sockets in use are kept. */
+    private static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
+        var path = address.getPath();
+        if (!Files.exists(path)
+                || !Files.readAttributes(path, BasicFileAttributes.class).isOther()) return;
+        try {
+            SocketChannel.open(address).close();
+        } catch (ConnectException stale) {
+            Files.delete(path);
+        }
+    }
+
+    private void serve(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress client) {
+            if (!limits.enters(client)) {
+                channel.close();
+                return;
+            }
+            channel.closeFuture().addListener(done -> limits.left(client));
+        }
+        connections.add(channel);
+        var connection = new Connection(this, channel);
+        channel.pipeline()
+                .addLast(
+                        new IdleStateHandler(0, 0, settings.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+                        connection,
+                        new ProtocolDetector(connection));
+    }
+
+    /** Stops accepting while the port has its maximum of connections. Further clients wait in the backlog. */
+    private final class ConnectionLimit extends ChannelInboundHandlerAdapter {
+        private int open;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            add(context, 1);
+            ((Channel) accepted).closeFuture().addListener(done -> {
+                if (!loops.isShuttingDown()) context.executor().execute(() -> add(context, -1));
+            });
+            context.fireChannelRead(accepted);
+        }
+
+        private void add(ChannelHandlerContext context, int change) {
+            open += change;
+            context.channel().config().setAutoRead(open < settings.maxConnections());
+        }
+    }
+
+    /** The TCP port; if port 0 was requested, the one that the system chose. */
+    public int port() {
+        return ((InetSocketAddress) address).getPort();
+    }
+
+    /** Stops accepting, lets open requests finish within {@code grace}, and then closes all connections. */
+    public CompletionStage<Done> stop(Duration grace) {
+        if (loops.isShuttingDown()) return closed;
+        listener.close().addListener(unbound -> {
+            loops.schedule(this::close, grace.toNanos(), TimeUnit.NANOSECONDS);
+            connections.newCloseFuture().addListener(drained -> close());
+            connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.SHUTDOWN));
+        });
+        return closed;
+    }
+
+    /** An event loop closes its channels when it shuts down. */
+    private CompletableFuture<Done> close() {
+        handshakes.shutdownNow();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        return closed;
+    }
+}

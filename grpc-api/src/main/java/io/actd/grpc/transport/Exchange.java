@@ -1,0 +1,355 @@
+package io.actd.grpc.transport;
+
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.Pending;
+import io.actd.grpc.call.WaitingAnswer;
+import io.actd.grpc.metrics.Limit;
+import io.actd.grpc.rpc.Answers;
+import io.actd.protocol.Refusal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.DateFormatter;
+import java.nio.ByteBuffer;
+import java.util.Date;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import org.apache.pekko.http.scaladsl.model.Trailer;
+import org.apache.pekko.stream.KillSwitch;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * One request and its response, in any protocol. A streamed response is asked for its next chunk when the socket has taken the
+ * previous one, so a client that does not read slows down the source.
+ */
+abstract class Exchange {
+    private static final Logger log = LoggerFactory.getLogger(Exchange.class);
+
+    /** Longer header values are truncated: they can only be echoes of the request. */
+    private static final int MAX_VALUE_CHARS = 4096;
+
+    /** The heap of the stream that reads a request or writes a response. */
+    private static final int STREAM_BYTES = 6 << 10;
+
+    final Connection connection;
+    final RequestBody body;
+
+    private final Pending.Closed closed = new Pending.Closed();
+
+    /** Null once the handler has the request. */
+    private @Nullable RequestHead head;
+
+    private boolean headersOnly;
+    private @Nullable Pending<?> pending;
+    private @Nullable KillSwitch stream;
+    private List<Tuple2<String, String>> trailers = List.of();
+
+    /** Frees the memory that the handler holds for a large strict response. */
+    private Runnable release = () -> {};
+
+    /** Taken from the connection's memory for the request's metadata and stream. */
+    private int headBytes;
+
+    private boolean streaming;
+
+    /** Taken from the connection's memory for the chunk that is being written. */
+    private int chunkBytes;
+
+    private boolean responded;
+
+    Exchange(Connection connection) {
+        this.connection = connection;
+        this.body = new RequestBody(this, connection);
+    }
+
+    /** @param last whether the response has no body */
+    abstract ChannelFuture writeHeaders(HttpResponse response, boolean last);
+
+    abstract ChannelFuture writeData(ByteBuf bytes);
+
+    abstract ChannelFuture writeEnd(List<Tuple2<String, String>> trailers);
+
+    /** The handler has read or discarded this many bytes of the request, so the client may send more. */
+    abstract void onConsumed(int bytes);
+
+    /** Called when the response is written, the request is complete, or the handler stops reading it. */
+    abstract void closeIfDone();
+
+    /** Tells the client that the exchange has failed, and closes it. */
+    abstract void reset();
+
+    /** The handler has completed its response. The exchange may be closed already. */
+    void onHandled() {}
+
+    final boolean isResponded() {
+        return responded;
+    }
+
+    final boolean isStreamingResponse() {
+        return stream != null;
+    }
+
+    final boolean isClosed() {
+        return closed.isDone();
+    }
+
+    /** Whether the request waits for {@link #dispatch}. */
+    final boolean isNew() {
+        return head != null;
+    }
+
+    /** False if there is no memory for the metadata. */
+    final boolean open(RequestHead request) {
+        if (!tryTake(request.sizeBytes())) return false;
+        head = request;
+        headBytes = request.sizeBytes();
+        headersOnly = request.isHead();
+        return true;
+    }
+
+    /** Passes the request to the handler, unless it has it already. Returns whether {@link #onHandled} will be called. */
+    final boolean dispatch(HttpRequest template) {
+        var request = head;
+        if (request == null) return false;
+        head = null;
+        if (!body.isComplete() && !takeStreamMemory()) {
+            body.discard();
+            respond(Answers.failed(GrpcStatus.of(Refusal.TOO_MANY_REQUESTS)).withStatus(request.isGrpc() ? 200 : 429));
+            return false;
+        }
+        try {
+            var response = connection
+                    .port
+                    .handler
+                    .apply(request.toRequest(template.addAttribute(Pending.CLOSED, closed), body::entity))
+                    .toCompletableFuture();
+            if (response.isDone()) {
+                respond(response.join());
+                return false;
+            }
+            if (response instanceof Pending<?> cancellable) pending = cancellable;
+            response.thenAccept(this::respondLater);
+            return true;
+        } catch (RequestHead.RejectedException e) {
+            reject(e);
+            return false;
+        }
+    }
+
+    final boolean takeStreamMemory() {
+        if (!streaming && tryTake(STREAM_BYTES)) {
+            streaming = true;
+            headBytes += STREAM_BYTES;
+        }
+        return streaming;
+    }
+
+    final void reject(RequestHead.RejectedException reason) {
+        head = null;
+        connection.exceeded(Limit.METADATA);
+        body.discard();
+        respond(reason.response);
+    }
+
+    private void respondLater(HttpResponse response) {
+        boolean open = connection.execute(() -> {
+            pending = null;
+            onHandled();
+            respond(response);
+        });
+        if (!open) discard(response);
+    }
+
+    void respond(HttpResponse response) {
+        if (isClosed()) {
+            discard(response);
+        } else if (headersOnly || response.entity().isKnownEmpty()) {
+            discard(response);
+            finish(writeHeaders(response, true));
+        } else if (response.entity() instanceof HttpEntity.Strict strict) {
+            var held = response.getAttribute(WaitingAnswer.RELEASE);
+            held.ifPresent(action -> release = action);
+            response.getAttribute(AttributeKeys.trailer).ifPresent(trailer -> setTrailers((Trailer) trailer));
+            writeHeaders(response, false);
+            var written = writeData(wrap(strict.data()));
+            finish(writeEnd(trailers));
+            if (held.isPresent()) countIfStalled(written, strict.data().length());
+            else count(written, strict.data().length());
+        } else if (!takeStreamMemory()) {
+            discard(response);
+            reset();
+        } else {
+            writeHeaders(response, false);
+            connection.flushSoon();
+            if (response.entity() instanceof HttpEntity.Chunked chunked) stream(chunked.getChunks(), this::writeChunk);
+            else stream(response.entity().getDataBytes(), this::writeBytes);
+        }
+    }
+
+    /** @param writer runs on the event loop */
+    final <T> void stream(Source<T, ?> chunks, Function<? super T, ChannelFuture> writer) {
+        var running = chunks.viaMat(KillSwitches.single(), Keep.right())
+                .toMat(Sink.<T>foreachAsync(1, chunk -> writeLater(() -> writer.apply(chunk))), Keep.both())
+                .run(connection.port.materializer);
+        stream = running.first();
+        running.second().whenCompleteAsync((done, failure) -> onStreamEnd(failure), connection::execute);
+    }
+
+    private CompletionStage<Void> writeLater(Supplier<ChannelFuture> write) {
+        var written = new CompletableFuture<Void>();
+        boolean open = connection.execute(() -> {
+            if (isClosed()) written.complete(null);
+            else write.get().addListener(done -> written.complete(null));
+            connection.flushSoon();
+        });
+        if (!open) written.complete(null);
+        return written;
+    }
+
+    private ChannelFuture writeChunk(org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart chunk) {
+        if (chunk instanceof HttpEntity.LastChunk last) setTrailers(Trailer.apply(last.trailer()));
+        return writeBytes(chunk.data());
+    }
+
+    private ChannelFuture writeBytes(ByteString bytes) {
+        return bytes.isEmpty()
+                ? connection.channel.newSucceededFuture()
+                : countIfStalled(writeData(wrap(bytes)), bytes.length());
+    }
+
+    private void onStreamEnd(@Nullable Throwable failure) {
+        if (isClosed()) return;
+        if (failure == null) {
+            finish(writeEnd(trailers));
+        } else {
+            log.atWarn().addKeyValue("error", failure.toString()).log("a response was cut off");
+            reset();
+        }
+    }
+
+    private void setTrailers(Trailer trailer) {
+        trailers = CollectionConverters.asJava(trailer.headers());
+    }
+
+    private static ByteBuf wrap(ByteString bytes) {
+        if (bytes.isCompact()) return Unpooled.wrappedBuffer(bytes.toArrayUnsafe());
+        // A chunk in several pieces is copied only if it is small.
+        if (bytes.length() <= WaitingAnswer.LEAST_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
+        return Unpooled.wrappedBuffer(
+                StreamSupport.stream(bytes.getByteBuffers().spliterator(), false)
+                        .toArray(ByteBuffer[]::new));
+    }
+
+    private void finish(ChannelFuture written) {
+        written.addListener(done -> {
+            release.run();
+            responded = true;
+            closeIfDone();
+        });
+        connection.flushSoon();
+    }
+
+    /** The handler counts the memory of streamed and large responses, but not forever. */
+    final ChannelFuture countIfStalled(ChannelFuture written, int bytes) {
+        var timer = connection.schedule(
+                () -> {
+                    release.run();
+                    count(written, bytes);
+                },
+                connection.port.settings.requestTimeout().dividedBy(2));
+        return written.addListener(done -> timer.cancel(false));
+    }
+
+    /** Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them now. */
+    private void count(ChannelFuture written, int bytes) {
+        if (isClosed() || written.isDone()) return;
+        if (!connection.memory.tryTake(bytes)) {
+            connection.channel.flush();
+            if (isClosed() || written.isDone()) return;
+            if (!tryTake(bytes)) {
+                reset();
+                return;
+            }
+        }
+        chunkBytes = bytes;
+        written.addListener(done -> freeChunk());
+    }
+
+    private void freeChunk() {
+        connection.memory.free(chunkBytes);
+        chunkBytes = 0;
+    }
+
+    private boolean tryTake(int bytes) {
+        if (connection.memory.tryTake(bytes)) return true;
+        connection.exceeded(Limit.MEMORY);
+        return false;
+    }
+
+    /** Tells the source of a response that nobody will read it. Any thread. */
+    private void discard(HttpResponse response) {
+        response.getAttribute(WaitingAnswer.RELEASE).ifPresent(Runnable::run);
+        var materializer = connection.port.materializer;
+        if (!response.entity().isStrict() && !materializer.isShutdown())
+            response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
+    }
+
+    /** Frees all memory, and cancels whatever still works on the request. May be repeated. */
+    final void close() {
+        if (!closed.complete(Done.getInstance())) return;
+        head = null;
+        body.discard();
+        release.run();
+        freeChunk();
+        connection.memory.free(headBytes);
+        if (stream != null) stream.shutdown();
+        abandon();
+    }
+
+    /** Cancels a call that waits without a time limit, as for a lock. */
+    final void abandon() {
+        if (pending != null) pending.abandon();
+    }
+
+    /** Lists the header fields of a response, with the capitalization of HTTP/1. */
+    static void forEachHeader(HttpResponse response, BiConsumer<String, String> field) {
+        var entity = response.entity();
+        boolean grpc = entity.getContentType() == Answers.GRPC;
+        if (grpc) {
+            field.accept("Content-Type", "application/grpc");
+        } else {
+            field.accept("Date", DateFormatter.format(new Date()));
+            if (!entity.getContentType().equals(ContentTypes.NO_CONTENT_TYPE))
+                field.accept("Content-Type", entity.getContentType().toString());
+            entity.getContentLengthOption().ifPresent(length -> field.accept("Content-Length", Long.toString(length)));
+        }
+        for (HttpHeader header : response.getHeaders()) {
+            if (header.renderInResponses()) field.accept(header.name(), truncated(header.value()));
+        }
+    }
+
+    static String truncated(String value) {
+        return value.substring(0, Math.min(value.length(), MAX_VALUE_CHARS));
+    }
+}

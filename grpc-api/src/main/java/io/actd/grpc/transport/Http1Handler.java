@@ -1,0 +1,297 @@
+package io.actd.grpc.transport;
+
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.metrics.Limit;
+import io.actd.persistence.environment.Memory;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+import scala.Tuple2;
+
+/** Turns the requests of an HTTP/1 connection into exchanges, one at a time. It keeps reading to notice that the client has left. */
+final class Http1Handler extends ChannelInboundHandlerAdapter {
+    /** Reading pauses while the handler has this many bytes of a request to read. */
+    static final int MAX_UNREAD_BYTES = 64 << 10;
+
+    private static final int MAX_LINE_BYTES = 8 << 10;
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+
+    /** The heap that a decoded message takes, roughly. */
+    private static final int MESSAGE_BYTES = 512;
+
+    private static final int FIELD_BYTES = 128;
+
+    /** How long a client that has closed its side of the connection may still get its response. It may as well have left. */
+    private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Connection connection;
+
+    /** Messages of pipelined requests. Reading pauses while there are any, so they stem from one read. */
+    private final Queue<HttpObject> queued = new ArrayDeque<>();
+
+    private final Memory.Reservation queuedMemory;
+
+    private @Nullable RequestExchange current;
+
+    /** No further request is served. */
+    private boolean closing;
+
+    private Http1Handler(Connection connection) {
+        this.connection = connection;
+        this.queuedMemory = connection.memory.reserve();
+    }
+
+    static void addTo(ChannelPipeline pipeline, Connection connection) {
+        var handler = new Http1Handler(connection);
+        var config = new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                .setMaxChunkSize(MAX_UNREAD_BYTES)
+                .setHeadersFactory(handler.counting(DefaultHttpHeadersFactory.headersFactory()))
+                .setTrailersFactory(handler.counting(DefaultHttpHeadersFactory.trailersFactory()));
+        connection.uncountedBytes = 0;
+        connection.channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        pipeline.addLast(new HttpRequestDecoder(config), new HttpResponseEncoder(), handler);
+    }
+
+    /** Netty limits the bytes of a header block, but a short field takes many times its length. */
+    private HttpHeadersFactory counting(DefaultHttpHeadersFactory factory) {
+        return factory.withNameValidator(name -> {
+            connection.addUndecoded(FIELD_BYTES);
+            factory.getNameValidator().validateName(name);
+        });
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        connection.onDecoded();
+        if (message instanceof HttpObject decoded && context.channel().isOpen()) queued.add(decoded);
+        else ReferenceCountUtil.release(message);
+        drain(context);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (current != null) current.dispatch();
+    }
+
+    private void drain(ChannelHandlerContext context) {
+        while (!queued.isEmpty() && (current == null ? !closing : !current.body.isComplete())) {
+            var message = queued.remove();
+            try {
+                if (message instanceof HttpRequest request) begin(context, request);
+                if (message instanceof HttpContent content && current != null) current.receive(content);
+            } finally {
+                ReferenceCountUtil.release(message);
+            }
+        }
+        if (context.isRemoved() || !context.channel().isOpen()) return;
+        if (!queuedMemory.tryResize((long) queued.size() * MESSAGE_BYTES)) connection.abort(Limit.MEMORY);
+        updateReading();
+    }
+
+    private void updateReading() {
+        connection.pauseReading(
+                !queued.isEmpty() || (current != null && current.body.unreadBytes() >= MAX_UNREAD_BYTES));
+    }
+
+    private void begin(ChannelHandlerContext context, HttpRequest request) {
+        var exchange = new RequestExchange(context, request);
+        current = exchange;
+        var hosts = request.headers().getAll(HttpHeaderNames.HOST);
+        if (request.decoderResult().isFailure()) {
+            exchange.rejectMalformed(request.decoderResult().cause().getMessage());
+        } else if (hosts.size() > 1 || (hosts.isEmpty() && !exchange.isHttp10())) { // RFC 9112 §3.2
+            exchange.rejectMalformed("a request needs one Host header");
+        } else if (!exchange.open(new RequestHead(
+                request.method().name(),
+                request.uri(),
+                hosts.isEmpty() ? null : hosts.getFirst(),
+                request.headers()))) {
+            exchange.reset();
+        } else if (HttpUtil.is100ContinueExpected(request)) {
+            context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        closing = true;
+        if (current != null) current.close();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        while (!queued.isEmpty()) ReferenceCountUtil.release(queued.remove());
+        queuedMemory.close();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == ClientPort.Event.SHUTDOWN) {
+            closing = true;
+            if (current == null) context.close();
+        } else if (event == ChannelInputShutdownEvent.INSTANCE) {
+            closing = true;
+            if (current == null || !current.body.isComplete() || current.isStreamingResponse()) {
+                context.close();
+            } else {
+                connection.schedule(connection::abort, HALF_CLOSED_TIMEOUT);
+                current.abandon();
+            }
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        connection.fail(cause);
+    }
+
+    private final class RequestExchange extends Exchange {
+        private final ChannelHandlerContext context;
+        private final HttpRequest request;
+
+        /** The end of the request cannot be found. */
+        private boolean malformed;
+
+        RequestExchange(ChannelHandlerContext context, HttpRequest request) {
+            super(Http1Handler.this.connection);
+            this.context = context;
+            this.request = request;
+        }
+
+        boolean isHttp10() {
+            return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        }
+
+        void rejectMalformed(@Nullable String reason) {
+            malformed = true;
+            closing = true;
+            reject(new RequestHead.RejectedException(400, GrpcStatus.internal("malformed request: " + reason)));
+        }
+
+        void receive(HttpContent content) {
+            if (malformed || isClosed()) return;
+            if (content.decoderResult().isFailure()) {
+                if (isNew()) rejectMalformed(content.decoderResult().cause().getMessage());
+                else reset();
+            } else if (!body.add(content.content(), content instanceof LastHttpContent)) {
+                connection.abort(Limit.MEMORY);
+            } else if (body.isComplete()) {
+                dispatch();
+                closeIfDone();
+            }
+        }
+
+        void dispatch() {
+            if (!isNew()) return;
+            var template = connection.template();
+            if (WebSocketHandler.isUpgrade(request))
+                template = template.addAttribute(AttributeKeys.webSocketUpgrade, WebSocketHandler.upgrade(request));
+            dispatch(template);
+        }
+
+        @Override
+        void respond(HttpResponse response) {
+            var accepted = response.getAttribute(WebSocketHandler.ACCEPTED);
+            if (accepted.isPresent() && closing) reset();
+            if (accepted.isEmpty() || isClosed()) {
+                super.respond(response);
+                return;
+            }
+            close();
+            current = null;
+            context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+            context.pipeline().remove(Http1Handler.this);
+            WebSocketHandler.start(connection, request, response, accepted.get());
+        }
+
+        @Override
+        ChannelFuture writeHeaders(HttpResponse response, boolean last) {
+            var status = new HttpResponseStatus(
+                    response.status().intValue(), response.status().reason());
+            var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+            forEachHeader(response, head.headers()::add);
+            if (!HttpUtil.isContentLengthSet(head)) {
+                if (last) head.headers().add("Content-Length", 0);
+                else if (isHttp10()) closing = true; // the end of the connection marks the end of the body
+                else head.headers().add("Transfer-Encoding", "chunked");
+            }
+            closing |= !HttpUtil.isKeepAlive(request);
+            if (closing || isHttp10()) head.headers().set("Connection", closing ? "close" : "keep-alive");
+            var written = context.write(head);
+            return last ? writeEnd(List.of()) : written;
+        }
+
+        @Override
+        ChannelFuture writeData(ByteBuf bytes) {
+            return context.write(new DefaultHttpContent(bytes));
+        }
+
+        @Override
+        ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
+            if (trailers.isEmpty()) return context.write(LastHttpContent.EMPTY_LAST_CONTENT);
+            var end = new DefaultLastHttpContent();
+            for (var trailer : trailers) end.trailingHeaders().add(trailer._1(), trailer._2());
+            return context.write(end);
+        }
+
+        @Override
+        void onConsumed(int bytes) {
+            if (!isClosed()) updateReading();
+        }
+
+        /** The rest of a request is read after its response: closing with unread input would reset the connection. */
+        @Override
+        void closeIfDone() {
+            if (!isResponded() || isClosed()) return;
+            body.discard();
+            if (!body.isComplete() && !malformed) return;
+            close();
+            current = null;
+            if (closing) {
+                context.close();
+            } else if (!queued.isEmpty()) {
+                connection.execute(() -> {
+                    drain(context);
+                    channelReadComplete(context);
+                });
+            }
+        }
+
+        @Override
+        void reset() {
+            close();
+            connection.abort();
+        }
+    }
+}

@@ -1,0 +1,451 @@
+package io.actd.grpc.transport;
+
+import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
+import static io.netty.handler.codec.http2.Http2Error.INTERNAL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
+
+import io.actd.grpc.metrics.Limit;
+import io.actd.grpc.rpc.Answers;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.util.AsciiString;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.model.HttpProtocol;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.HttpProtocols;
+import org.jspecify.annotations.Nullable;
+import scala.Tuple2;
+
+/** Turns the streams of an HTTP/2 connection into exchanges. A request that cannot be served fails alone. */
+final class Http2Handler extends Http2ConnectionHandler {
+    private static final HttpProtocol HTTP_2 =
+            (HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get();
+
+    /** Those of a gRPC call that has not failed at once. */
+    private static final Http2Headers GRPC_HEADERS = ReadOnlyHttp2Headers.serverHeaders(
+            false,
+            HttpResponseStatus.OK.codeAsText(),
+            HttpHeaderNames.CONTENT_TYPE,
+            AsciiString.cached("application/grpc"));
+
+    /** How far a client may send ahead of the handler's reading. */
+    private static final int STREAM_WINDOW_BYTES = 256 << 10;
+
+    /** Refilled as bytes arrive, so a stalled request never blocks the others. */
+    private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
+
+    /** Requests that the client has reset and the handler still works on, beyond the limit for open streams. */
+    private static final int MAX_CANCELLED = 1000;
+
+    /** While the socket is full. */
+    private static final int MAX_UNREAD_PING_ACKS = 100;
+
+    /** In the life of a connection. Each one may visit all streams. */
+    private static final int MAX_SETTINGS_FRAMES = 1000;
+
+    /** How long headers without data wait for it, before the handler gets the request. */
+    private static final Duration DATA_DELAY = Duration.ofMillis(10);
+
+    private final Connection client;
+    private final PortSettings settings;
+    private final HttpRequest template;
+    private final Http2Connection.PropertyKey key = connection().newKey();
+
+    /** Incomplete requests of the current read. They are dispatched after it, because a complete request needs no stream. */
+    private final Queue<StreamExchange> incomplete = new ArrayDeque<>();
+
+    private int unhandled;
+    private int settingsFrames;
+    private int idleFrames;
+    private int unreadPingAcks;
+    private long idleFramesSinceNanos = System.nanoTime();
+    private boolean receivedSincePing;
+    private @Nullable Future<?> pingTimer;
+
+    static Http2Handler create(Connection client) {
+        var connection = new DefaultHttp2Connection(true);
+        var distributor = new UniformStreamByteDistributor(connection);
+        distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+        connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, distributor));
+        connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
+        var encoder = new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter());
+        var reader = new DefaultHttp2FrameReader(new HeadersDecoder());
+        return new Http2Handler(client, new DefaultHttp2ConnectionDecoder(connection, encoder, reader), encoder);
+    }
+
+    private Http2Handler(Connection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
+        super(
+                decoder,
+                encoder,
+                new Http2Settings()
+                        .maxConcurrentStreams(client.port.settings.maxStreams())
+                        .initialWindowSize(STREAM_WINDOW_BYTES));
+        this.client = client;
+        this.settings = client.port.settings;
+        this.template = client.template().withProtocol(HTTP_2);
+        gracefulShutdownTimeoutMillis(-1); // ClientPort.stop has the timeout
+        decoder.frameListener(new Listener());
+        connection().addListener(new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+                if (stream.removeProperty(key) instanceof StreamExchange exchange) exchange.close();
+            }
+        });
+    }
+
+    /** Stands for a header block that is malformed or too large. */
+    private static final class InvalidHeaders extends DefaultHttp2Headers {
+        private final boolean tooLarge;
+
+        InvalidHeaders(boolean tooLarge) {
+            this.tooLarge = tooLarge;
+        }
+    }
+
+    /**
+     * Defers errors until the stream exists. Otherwise the DATA frame that follows the headers would belong to an unknown stream,
+     * which closes the connection.
+     */
+    private static final class HeadersDecoder extends DefaultHttp2HeadersDecoder {
+        HeadersDecoder() {
+            super(true, true, RequestHead.MAX_BYTES);
+        }
+
+        @Override
+        public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
+            try {
+                return super.decodeHeaders(streamId, block);
+            } catch (Http2Exception.StreamException e) {
+                return new InvalidHeaders(e instanceof Http2Exception.HeaderListSizeException);
+            }
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        super.handlerAdded(context);
+        var windows = decoder().flowController();
+        windows.initialWindowSize(STREAM_WINDOW_BYTES);
+        windows.incrementWindowSize(
+                connection().connectionStream(), CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        client.flushSoon();
+        if (settings.pingInterval().isPositive()) checkAliveAfter(context, settings.pingInterval(), false);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        receivedSincePing = true;
+        super.channelRead(context, message);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        while (!incomplete.isEmpty()) {
+            var exchange = incomplete.remove();
+            if (exchange.body.unreadBytes() > 0) exchange.dispatch();
+            else if (exchange.isNew()) client.schedule(exchange::dispatch, DATA_DELAY);
+        }
+        super.channelReadComplete(context);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        if (pingTimer != null) pingTimer.cancel(false);
+        super.channelInactive(context);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event == ClientPort.Event.SHUTDOWN) close(context, context.newPromise());
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) throws Exception {
+        if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null) client.fail(cause);
+        else super.exceptionCaught(context, cause);
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext context, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
+        if (error == null) client.fail(cause);
+        else super.onConnectionError(context, outbound, cause, error);
+    }
+
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext context, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
+        // A write fails like this when its stream was reset, which needs no further reset.
+        if (outbound && error.error() == Http2Error.STREAM_CLOSED) return;
+        super.onStreamError(context, outbound, cause, error);
+        if (!outbound) client.onDecoded();
+        // Resets that the client provokes count like those that it sends (CVE-2025-8671). DATA that was in flight is
+        // innocent.
+        if (!outbound && error.error() != Http2Error.STREAM_CLOSED && isFlood()) onError(context, false, flood());
+    }
+
+    private void checkAliveAfter(ChannelHandlerContext context, Duration delay, boolean pinged) {
+        pingTimer = client.schedule(() -> checkAlive(context, pinged), delay);
+    }
+
+    private void checkAlive(ChannelHandlerContext context, boolean pinged) {
+        if (receivedSincePing || connection().numActiveStreams() == 0) {
+            checkAliveAfter(context, settings.pingInterval(), false);
+        } else if (pinged) {
+            client.abort(Limit.IDLE);
+        } else {
+            encoder().writePing(context, false, 0, context.newPromise());
+            client.flushSoon();
+            checkAliveAfter(context, settings.pingTimeout(), true);
+        }
+        receivedSincePing = false;
+    }
+
+    /** Counts a frame that carries no request. */
+    private boolean isFlood() {
+        client.onDecoded();
+        long now = System.nanoTime();
+        if (now - idleFramesSinceNanos > TimeUnit.SECONDS.toNanos(1)) {
+            idleFramesSinceNanos = now;
+            idleFrames = 0;
+        }
+        return ++idleFrames > settings.idleFramesPerSecond();
+    }
+
+    private Http2Exception flood() {
+        client.exceeded(Limit.FRAMES);
+        return Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many frames without a request");
+    }
+
+    private final class Listener extends Http2FrameAdapter {
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext context,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean last) {
+            client.onDecoded();
+            var stream = connection().stream(id);
+            if (stream.getProperty(key) instanceof StreamExchange open) {
+                // Trailers, which no handler reads.
+                if (!last || headers instanceof InvalidHeaders || headers.method() != null) open.reset(PROTOCOL_ERROR);
+                else open.receive(Unpooled.EMPTY_BUFFER, true);
+                return;
+            }
+            var exchange = new StreamExchange(context, stream);
+            stream.setProperty(key, exchange);
+            if (!exchange.open(headers)) return;
+            if (last) exchange.receive(Unpooled.EMPTY_BUFFER, true);
+            else incomplete.add(exchange);
+        }
+
+        @Override
+        public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
+                throws Http2Exception {
+            client.onDecoded();
+            if (!data.isReadable() && !last) onIdleFrame();
+            else if (connection().stream(id).getProperty(key) instanceof StreamExchange exchange)
+                exchange.receive(data, last);
+            return padding;
+        }
+
+        @Override
+        public void onSettingsRead(ChannelHandlerContext context, Http2Settings received) throws Http2Exception {
+            client.onDecoded();
+            if (++settingsFrames > MAX_SETTINGS_FRAMES) throw flood();
+        }
+
+        /** Netty would refuse a stream without creating it, with the effect that {@link HeadersDecoder} describes. */
+        @Override
+        public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
+            connection().remote().maxActiveStreams(Integer.MAX_VALUE);
+            onIdleFrame();
+        }
+
+        @Override
+        public void onWindowUpdateRead(ChannelHandlerContext context, int id, int increment) {
+            client.onDecoded();
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
+            onIdleFrame();
+        }
+
+        @Override
+        public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
+            unreadPingAcks = context.channel().isWritable() ? 0 : unreadPingAcks + 1;
+            if (unreadPingAcks > MAX_UNREAD_PING_ACKS) throw flood();
+            onIdleFrame();
+        }
+
+        @Override
+        public void onPingAckRead(ChannelHandlerContext context, long data) throws Http2Exception {
+            onIdleFrame();
+        }
+
+        @Override
+        public void onPriorityRead(
+                ChannelHandlerContext context, int id, int dependency, short weight, boolean exclusive)
+                throws Http2Exception {
+            onIdleFrame();
+        }
+
+        @Override
+        public void onUnknownFrame(ChannelHandlerContext context, byte type, int id, Http2Flags flags, ByteBuf data) {
+            if (isFlood()) onError(context, false, flood());
+        }
+
+        private void onIdleFrame() throws Http2Exception {
+            if (isFlood()) throw flood();
+        }
+    }
+
+    private final class StreamExchange extends Exchange {
+        private final ChannelHandlerContext context;
+        private final Http2Stream stream;
+
+        StreamExchange(ChannelHandlerContext context, Http2Stream stream) {
+            super(client);
+            this.context = context;
+            this.stream = stream;
+        }
+
+        /** False if the stream was reset. */
+        boolean open(Http2Headers headers) {
+            if (Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams()) {
+                client.exceeded(Limit.CALLS);
+                reset(REFUSED_STREAM);
+            } else if (headers instanceof InvalidHeaders invalid && invalid.tooLarge) {
+                reject(RequestHead.tooLarge());
+            } else if (headers.method() == null
+                    || headers.scheme() == null
+                    || headers.path() == null
+                    || headers.status() != null) {
+                client.exceeded(Limit.METADATA);
+                reset(PROTOCOL_ERROR);
+            } else if (!open(new RequestHead(
+                    headers.method().toString(), headers.path().toString(), headers.authority(), headers))) {
+                reset(REFUSED_STREAM);
+            }
+            return !isClosed();
+        }
+
+        void receive(ByteBuf data, boolean last) {
+            boolean first = isNew() && body.unreadBytes() == 0;
+            if (!body.add(data, last)) {
+                client.exceeded(Limit.MEMORY);
+                reset(ENHANCE_YOUR_CALM);
+            } else if (last) {
+                dispatch();
+            } else if (first) {
+                incomplete.add(this);
+            }
+        }
+
+        void dispatch() {
+            if (dispatch(template)) unhandled++;
+        }
+
+        @Override
+        void onHandled() {
+            unhandled--;
+        }
+
+        @Override
+        ChannelFuture writeHeaders(HttpResponse response, boolean last) {
+            if (!last
+                    && response.entity().getContentType() == Answers.GRPC
+                    && !response.getHeaders().iterator().hasNext())
+                return encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
+            var headers = new DefaultHttp2Headers(false)
+                    .status(Integer.toString(response.status().intValue()));
+            forEachHeader(response, (name, value) -> headers.add(name.toLowerCase(Locale.ROOT), value));
+            return encoder().writeHeaders(context, stream.id(), headers, 0, last, context.newPromise());
+        }
+
+        @Override
+        ChannelFuture writeData(ByteBuf bytes) {
+            return encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
+        }
+
+        @Override
+        ChannelFuture writeEnd(List<Tuple2<String, String>> trailers) {
+            if (trailers.isEmpty())
+                return encoder().writeData(context, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, context.newPromise());
+            var headers = new DefaultHttp2Headers(false, 2);
+            for (var trailer : trailers) headers.add(trailer._1(), truncated(trailer._2()));
+            return encoder().writeHeaders(context, stream.id(), headers, 0, true, context.newPromise());
+        }
+
+        @Override
+        void onConsumed(int bytes) {
+            if (isClosed() || body.isComplete()) return;
+            try {
+                if (decoder().flowController().consumeBytes(stream, bytes)) client.flushSoon();
+            } catch (Http2Exception e) {
+                onError(context, true, e);
+            }
+        }
+
+        /** Netty closes a stream that both sides have ended. NO_ERROR asks the client to stop sending (RFC 9113 §8.1). */
+        @Override
+        void closeIfDone() {
+            if (isResponded() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
+        }
+
+        /** This code leaves open whether the request was carried out. */
+        @Override
+        void reset() {
+            reset(INTERNAL_ERROR);
+        }
+
+        void reset(Http2Error error) {
+            if (isClosed()) return;
+            close();
+            resetStream(context, stream.id(), error.code(), context.newPromise());
+            client.flushSoon();
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.actd.grpc.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses TLS or plaintext by the first byte, and then HTTP/2 or HTTP/1 by ALPN or by the first bytes. */
+final class ProtocolDetector extends ByteToMessageDecoder {
+    /** The content type of a handshake record (RFC 8446 §5.1). */
+    private static final byte TLS_HANDSHAKE = 22;
+
+    /** The start of HTTP/2's preface. No method of HTTP/1 begins like it. */
+    private static final String HTTP2 = "PRI";
+
+    private final Connection connection;
+
+    /** Null unless this detector sits behind TLS. */
+    private final @Nullable SslHandler secure;
+
+    ProtocolDetector(Connection connection) {
+        this(connection, null);
+    }
+
+    private ProtocolDetector(Connection connection, @Nullable SslHandler secure) {
+        this.connection = connection;
+        this.secure = secure;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        var endpoint = connection.port.endpoint;
+        var tls = endpoint.tls();
+        if (secure == null && tls != null && (!endpoint.plaintext() || in.getByte(in.readerIndex()) == TLS_HANDSHAKE))
+            startTls(context, tls.get());
+        else if (in.readableBytes() >= HTTP2.length())
+            startHttp(context, HTTP2.equals(in.toString(in.readerIndex(), HTTP2.length(), StandardCharsets.US_ASCII)));
+    }
+
+    private void startTls(ChannelHandlerContext context, SslContext server) {
+        var handler = server.newHandler(context.alloc(), this::runHandshakeTask);
+        handler.setHandshakeTimeoutMillis(
+                connection.port.settings.requestTimeout().toMillis());
+        context.pipeline()
+                .addLast(handler, new ProtocolDetector(connection, handler))
+                .remove(this);
+    }
+
+    /** Not reading hides that the client has left, so a waiting task still counts against the limits on connections. */
+    private void runHandshakeTask(Runnable task) {
+        connection.pauseReading(true);
+        connection.port.handshakes.execute(() -> {
+            connection.execute(() -> connection.pauseReading(false));
+            task.run();
+        });
+    }
+
+    private void startHttp(ChannelHandlerContext context, boolean http2) {
+        if (http2) context.pipeline().addLast(Http2Handler.create(connection));
+        else Http1Handler.addTo(context.pipeline(), connection);
+        context.pipeline().remove(this);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event == ClientPort.Event.SHUTDOWN) {
+            connection.abort();
+        } else if (event instanceof SslHandshakeCompletionEvent handshake && secure != null) {
+            if (!handshake.isSuccess()) {
+                connection.onHandshakeFailure(handshake.cause());
+                return;
+            }
+            connection.onHandshake(secure.engine().getSession());
+            if (ApplicationProtocolNames.HTTP_2.equals(secure.applicationProtocol())) startHttp(context, true);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        connection.fail(cause);
+    }
+}

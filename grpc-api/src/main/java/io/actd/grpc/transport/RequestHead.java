@@ -1,0 +1,159 @@
+package io.actd.grpc.transport;
+
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.rpc.Answers;
+import java.io.Serial;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.http.javadsl.model.Uri;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.apache.pekko.http.scaladsl.model.IllegalUriException;
+import org.jspecify.annotations.Nullable;
+
+/** The method, target and header fields of a request, and their conversion to pekko-http's model. Errors have grpc-go's texts. */
+final class RequestHead {
+    /** Names, values and 32 bytes for each field (RFC 9113 §6.5.2). */
+    static final int MAX_BYTES = 1 << 21;
+
+    static final int MAX_FIELDS = 250;
+
+    private static final int FIELD_BYTES = 32;
+    private static final String GRPC_TYPE = "application/grpc";
+    private static final Uri UNKNOWN_HOST = Uri.create("http://unknown.invalid");
+
+    /** The request does not reach the handler. */
+    static final class RejectedException extends Exception {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        final transient HttpResponse response;
+
+        RejectedException(int httpStatus, GrpcStatus status) {
+            super(status.message(), null, false, false);
+            this.response = Answers.failed(status).withStatus(httpStatus);
+        }
+    }
+
+    private final String method;
+    private final String target;
+    private final @Nullable CharSequence authority;
+    private final List<HttpHeader> headers = new ArrayList<>();
+    private String contentType = "";
+    private int sizeBytes;
+
+    RequestHead(
+            String method,
+            String target,
+            @Nullable CharSequence authority,
+            Iterable<? extends Map.Entry<? extends CharSequence, ? extends CharSequence>> fields) {
+        this.method = method;
+        this.target = target;
+        this.authority = authority;
+        this.sizeBytes = target.length();
+        for (var field : fields) {
+            sizeBytes += field.getKey().length() + field.getValue().length() + FIELD_BYTES;
+            if (field.getKey().charAt(0) == ':' || headers.size() > MAX_FIELDS) continue;
+            var name = field.getKey().toString();
+            if (!name.equalsIgnoreCase("content-type"))
+                headers.add(RawHeader.create(name, field.getValue().toString()));
+            else if (contentType.isEmpty()) contentType = field.getValue().toString();
+        }
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    boolean isHead() {
+        return method.equals("HEAD");
+    }
+
+    static RejectedException tooLarge() {
+        var text = "actd: received metadata larger than max (" + MAX_BYTES + " bytes, " + MAX_FIELDS + " fields)";
+        return new RejectedException(431, new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
+    }
+
+    /**
+     * @param template has the protocol and the attributes
+     * @param body creates the entity of the given type
+     */
+    HttpRequest toRequest(HttpRequest template, Function<ContentType, RequestEntity> body) throws RejectedException {
+        if (headers.size() > MAX_FIELDS) throw tooLarge();
+        try {
+            if (isGrpc() && template.protocol().value().equals("HTTP/2.0"))
+                return grpcRequest(template).withHeaders(headers).withEntity(body.apply(Answers.GRPC));
+            var known = HttpMethods.lookup(method)
+                    .orElseThrow(() ->
+                            new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));
+            headers.addFirst(RawRequestURI.create(target));
+            return template.withMethod(known)
+                    .withUri(uri(template.getAttribute(AttributeKeys.sslSession).isPresent()))
+                    .withHeaders(headers)
+                    .withEntity(body.apply(parsedContentType()));
+        } catch (IllegalUriException | IllegalArgumentException e) {
+            throw new RejectedException(400, GrpcStatus.internal("malformed request: " + e.getMessage()));
+        }
+    }
+
+    boolean isGrpc() {
+        return contentType.startsWith(GRPC_TYPE)
+                && (contentType.length() == GRPC_TYPE.length()
+                        || "+;".indexOf(contentType.charAt(GRPC_TYPE.length())) >= 0);
+    }
+
+    /** In gRPC the path is the name {@code /service/method}, not a URL, and the authority is ignored. */
+    private HttpRequest grpcRequest(HttpRequest template) throws RejectedException {
+        if (!method.equals("POST")) {
+            var text = "Received a HEADERS frame with :method \"" + method + "\" which should be POST";
+            throw new RejectedException(405, GrpcStatus.internal(text));
+        }
+        int slash = target.lastIndexOf('/');
+        if (slash <= 1 || slash == target.length() - 1 || target.charAt(0) != '/')
+            throw new RejectedException(200, GrpcStatus.unimplemented("malformed method name: \"" + target + "\""));
+        return template.withMethod(HttpMethods.POST)
+                .withUri(UNKNOWN_HOST
+                        .addPathSegment(target.substring(1, slash))
+                        .addPathSegment(target.substring(slash + 1)));
+    }
+
+    private Uri uri(boolean secure) {
+        var scheme = secure ? "https" : "http";
+        if (!target.startsWith("/")) {
+            var absolute = Uri.create(target, StandardCharsets.UTF_8, Uri.RELAXED);
+            return absolute.isAbsolute() ? absolute.scheme(scheme) : absolute;
+        }
+        var origin = origin();
+        return Uri.create(scheme + "://host" + target, StandardCharsets.UTF_8, Uri.RELAXED)
+                .host(origin.host())
+                .port(origin.port());
+    }
+
+    /** An absent or malformed authority becomes a host that does not exist. HTTP/1.0 needs none. */
+    private Uri origin() {
+        try {
+            var origin = authority == null ? UNKNOWN_HOST : Uri.create("http://" + authority);
+            return origin.host().isEmpty() ? UNKNOWN_HOST : origin;
+        } catch (IllegalUriException e) {
+            return UNKNOWN_HOST;
+        }
+    }
+
+    private ContentType parsedContentType() {
+        if (contentType.isEmpty()) return ContentTypes.APPLICATION_OCTET_STREAM;
+        var parsed = org.apache.pekko.http.scaladsl.model.ContentType.parse(contentType)
+                .toOption();
+        return parsed.isEmpty() ? ContentTypes.APPLICATION_OCTET_STREAM : parsed.get();
+    }
+}

@@ -1,0 +1,233 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.await;
+import static io.actd.grpc.LiveServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
+import io.actd.grpc.audit.AuditConfig;
+import io.actd.grpc.audit.AuditConfig.Kind;
+import io.actd.grpc.audit.AuditSink;
+import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.Rpc;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.election.Elections;
+import io.actd.protocol.lock.Locks;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.stub.ClientCalls;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The lines of the audit log about calls. */
+class AuditTest {
+    private static final String SECRET = "hunter2";
+
+    @TempDir
+    private Path dir;
+
+    private final Lines lines = new Lines();
+
+    private static final class Lines implements AuditSink {
+        private final ConcurrentLinkedQueue<String> all = new ConcurrentLinkedQueue<>();
+        private volatile CompletableFuture<?> room = CompletableFuture.completedFuture(null);
+
+        @Override
+        public void write(byte[] line, int length) {
+            all.add(new String(line, 0, length, StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public CompletableFuture<?> room() {
+            return room;
+        }
+
+        JsonNode next() throws InterruptedException {
+            await("a line", () -> !all.isEmpty());
+            return Json.parse(all.remove());
+        }
+    }
+
+    private LiveServer start(Set<Kind> kinds, String... prefixes) throws Exception {
+        var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
+        var config = ApiConfig.defaults("3.7.1").with(LoginConfig.DEFAULTS, new AuditConfig(lines, kinds, wanted));
+        return LiveServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api);
+    }
+
+    private static void put(LiveServer server, String key, String value) {
+        var request = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
+        server.call("etcdserverpb.KV/Put", request.build(), PutResponse.getDefaultInstance());
+    }
+
+    private static RangeResponse get(LiveServer server, String key, String end) {
+        var request = RangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
+        return server.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void a_line_says_who_did_what_and_how_it_ended() throws Exception {
+        try (var server = start(EnumSet.allOf(Kind.class))) {
+            put(server, "a \"key\"\n€", SECRET);
+            var line = lines.next();
+            assertEquals("/etcdserverpb.KV/Put", line.get("rpc").asText());
+            assertEquals("{\"key\":\"a \\\"key\\\"\\n€\"}", line.get("request").toString());
+            assertEquals("OK", line.get("code").asText());
+            assertEquals(2, line.get("revision").asLong());
+            assertTrue(line.get("address").asText().startsWith("127.0.0.1:"));
+            assertTrue(line.get("us").asLong() >= 0);
+            assertTrue(line.get("ts").asText().matches("20..-..-..T..:..:..\\....Z"), line.toString());
+            LiveServer.refusal(() -> get(server, "", ""));
+            var refused = lines.next();
+            assertEquals("InvalidArgument", refused.get("code").asText());
+            assertEquals("etcdserver: key is not provided", refused.get("error").asText());
+        }
+    }
+
+    @Test
+    void only_chosen_requests_are_written() throws Exception {
+        try (var server = start(Set.of(Kind.READ, Kind.WRITE), "/app/")) {
+            put(server, "/other", "");
+            get(server, "/app", "/app"); // empty
+            get(server, "/", "/b"); // all of them
+            put(server, "/app/a", "");
+            var delete = DeleteRangeRequest.newBuilder().setKey(bytes("/app/a")).build();
+            server.call("etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
+            assertEquals(
+                    "{\"key\":\"/\",\"range_end\":\"/b\"}",
+                    lines.next().get("request").toString());
+            assertEquals("/etcdserverpb.KV/Put", lines.next().get("rpc").asText());
+            assertEquals("/etcdserverpb.KV/DeleteRange", lines.next().get("rpc").asText());
+        }
+    }
+
+    @Test
+    void nothing_hides_behind_long_reads() throws Exception {
+        try (var server = start(EnumSet.allOf(Kind.class), "secret")) { // read by the last operation
+            var txn = TxnRequest.newBuilder();
+            var longKey = RangeRequest.newBuilder().setKey(bytes("k".repeat(2000)));
+            for (int i = 0; i < 20; i++) txn.addSuccess(RequestOp.newBuilder().setRequestRange(longKey));
+            var delete = DeleteRangeRequest.newBuilder().setKey(bytes("evidence"));
+            txn.addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
+            txn.addSuccess(RequestOp.newBuilder()
+                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes("secret"))));
+            server.call("etcdserverpb.KV/Txn", txn.build(), TxnResponse.getDefaultInstance());
+            var ops = lines.next().get("request").get("success");
+            assertTrue(ops.size() < 20);
+            assertTrue(
+                    ops.toString().endsWith("{\"request_delete_range\":{\"key\":\"evidence\"}},\"…\"]"),
+                    ops.toString());
+            // The SHA-256 of a key that is cut off tells which one it was.
+            assertTrue(ops.get(0).toString().matches(".*k…[0-9a-f]{64}\"}}"), ops.toString());
+        }
+    }
+
+    @Test
+    void requests_wait_while_nobody_could_write_them_down() throws Exception {
+        try (var server = start(EnumSet.allOf(Kind.class))) {
+            var room = new CompletableFuture<Void>();
+            lines.room = room;
+            var waiting = CompletableFuture.runAsync(() -> put(server, "a", "1"), task -> new Thread(task).start());
+            lines.room = CompletableFuture.completedFuture(null);
+            LiveServer.await("the other call", () -> get(server, "b", "").getCount() == 0);
+            room.complete(null);
+            waiting.get(60, TimeUnit.SECONDS);
+            assertEquals(1, get(server, "a", "").getCount());
+        }
+    }
+
+    /** Each field of each request, filled: what is secret never shows, and every request gives a line. */
+    @Test
+    void no_secret_is_ever_written() throws Exception {
+        try (var server = start(EnumSet.allOf(Kind.class))) {
+            var methods = Stream.of(Rpc.getDescriptor(), Locks.getDescriptor(), Elections.getDescriptor())
+                    .flatMap(file -> file.getServices().stream())
+                    .flatMap(service -> service.getMethods().stream())
+                    .toList();
+            for (var method : methods) {
+                call(server, method);
+                var line = lines.next();
+                assertTrue(line.get("rpc").asText().endsWith("/" + method.getName()), line.toString());
+                assertFalse(line.toString().contains(SECRET), line.toString());
+            }
+        }
+    }
+
+    private static void call(LiveServer server, MethodDescriptor method) {
+        var type = method.isClientStreaming()
+                ? MethodType.BIDI_STREAMING
+                : method.isServerStreaming() ? MethodType.SERVER_STREAMING : MethodType.UNARY;
+        var name = method.getService().getFullName() + "/" + method.getName();
+        var described = LiveServer.method(
+                type,
+                name,
+                DynamicMessage.getDefaultInstance(method.getInputType()),
+                DynamicMessage.getDefaultInstance(method.getOutputType()));
+        var options = CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
+        var request = filled(method.getInputType(), 0);
+        try {
+            var answers = ClientCalls.blockingServerStreamingCall(server.channel(), described, options, request);
+            answers.next();
+        } catch (RuntimeException refused) {
+            // that is a line, too
+        }
+    }
+
+    private static DynamicMessage filled(Descriptor type, int depth) {
+        var message = DynamicMessage.newBuilder(type);
+        for (var field : type.getFields()) {
+            var value = isLeftOut(field) ? null : value(field, depth);
+            if (value == null) continue;
+            if (field.isRepeated()) message.addRepeatedField(field, value);
+            else message.setField(field, value);
+        }
+        return message.build();
+    }
+
+    /** Of several fields that exclude each other, only the most telling is filled. */
+    private static boolean isLeftOut(FieldDescriptor field) {
+        var union = field.getContainingOneof();
+        if (union == null) return false;
+        var telling = union.getFields().stream()
+                .filter(one -> Set.of("value", "request_put").contains(one.getName()))
+                .findFirst();
+        return !field.equals(telling.orElse(union.getField(0)));
+    }
+
+    private static @Nullable Object value(FieldDescriptor field, int depth) {
+        var text = Set.of("value", "password", "hashedPassword").contains(field.getName()) ? SECRET : "x";
+        return switch (field.getJavaType()) {
+            case STRING -> text;
+            case BYTE_STRING -> bytes(text);
+            case INT -> 1;
+            case LONG -> 1L;
+            case MESSAGE -> depth < 4 ? filled(field.getMessageType(), depth + 1) : null;
+            default -> null;
+        };
+    }
+}

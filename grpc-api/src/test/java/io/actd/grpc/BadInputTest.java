@@ -1,0 +1,188 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.recorded.Certificates;
+import io.actd.protocol.api.PutRequest;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPOutputStream;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Requests no gRPC library would send, over a bare HTTP/2 client. All of them go over one connection, and after each
+ * a good call: nothing a request holds may end the connection.
+ */
+class BadInputTest {
+    private static final ByteString GOOD = LiveServer.frame(
+            PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("v")).build());
+
+    private static LiveServer server;
+    private static HttpClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        // With TLS, for Java's client does not speak HTTP/2 at once without.
+        try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
+            var context = certificates.server(false);
+            server = LiveServer.start(
+                    dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
+            client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_2)
+                    .sslContext(certificates.client(""))
+                    .build();
+        }
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        client.close();
+        server.close();
+    }
+
+    private static URI uri(String path) {
+        return URI.create("https://127.0.0.1:" + server.port() + path);
+    }
+
+    private static HttpRequest.Builder put(ByteString body) {
+        return inPieces("/etcdserverpb.KV/Put", body);
+    }
+
+    private static HttpRequest.Builder inPieces(String path, ByteString... pieces) {
+        var parts = List.of(pieces).stream().map(ByteString::toArray).toList();
+        return HttpRequest.newBuilder(uri(path))
+                .POST(HttpRequest.BodyPublishers.ofByteArrays(parts))
+                .header("content-type", "application/grpc");
+    }
+
+    /** Answers to the given request and to a good one sent after it. */
+    private static List<HttpResponse<byte[]>> exchange(HttpRequest.Builder bad) throws Exception {
+        return List.of(answer(bad), answer(put(GOOD)));
+    }
+
+    private static HttpResponse<byte[]> answer(HttpRequest.Builder request) throws Exception {
+        var answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                .get(20, TimeUnit.SECONDS);
+        assertEquals(HttpClient.Version.HTTP_2, answer.version());
+        return answer;
+    }
+
+    /** The status of the bad request, as {@code CODE text}, having seen that the good one went well. */
+    private static String status(HttpRequest.Builder bad) throws Exception {
+        var both = exchange(bad);
+        assertEquals(200, both.get(1).statusCode());
+        assertTrue(both.get(1).headers().firstValue("grpc-status").isEmpty());
+        var headers = both.getFirst().headers();
+        return headers.firstValue("grpc-status").orElseThrow() + " "
+                + headers.firstValue("grpc-message").orElseThrow();
+    }
+
+    @Test
+    void frames_thatAreNone() throws Exception {
+        assertEquals("13 grpc: received no request message", status(put(ByteString.emptyByteString())));
+        assertEquals("13 unexpected EOF", status(put(ByteString.fromInts(0, 0, 0))));
+        assertEquals("13 unexpected EOF", status(put(ByteString.fromInts(0, 0, 0, 0, 9, 1))));
+        assertEquals("13 grpc: received unexpected payload format 7", status(put(ByteString.fromInts(7, 0, 0, 0, 0))));
+        assertEquals(
+                "13 grpc: compressed flag set with identity or empty encoding",
+                status(put(ByteString.fromInts(1, 0, 0, 0, 0))));
+        assertEquals(
+                "8 grpc: received message larger than max (4294967295 vs. 2097152)",
+                status(put(ByteString.fromInts(0, 255, 255, 255, 255, 1, 2, 3))));
+        assertEquals(
+                "13 grpc: received more than one request message for a unary call", status(put(GOOD.concat(GOOD))));
+    }
+
+    @Test
+    void framesInPieces_thatAreNone() throws Exception {
+        var path = "/etcdserverpb.KV/Put";
+        assertEquals(
+                "13 unexpected EOF", status(inPieces(path, ByteString.fromInts(0, 0), ByteString.fromInts(0, 0, 9))));
+        assertEquals(
+                "8 grpc: received message larger than max (4294967295 vs. 2097152)",
+                status(inPieces(path, ByteString.fromInts(0, 255), ByteString.fromInts(255, 255, 255, 1))));
+        assertEquals(
+                "13 grpc: received more than one request message for a unary call",
+                status(inPieces(path, GOOD, GOOD, GOOD)));
+    }
+
+    @Test
+    void garbageInAGoodFrame_isNamed() throws Exception {
+        var text = status(put(ByteString.fromInts(0, 0, 0, 0, 3, 0x0a, 0x7f, 1)));
+        assertTrue(text.startsWith("13 grpc: error unmarshalling request: "), text);
+    }
+
+    @Test
+    void encodings() throws Exception { // spec LM-2
+        var unknown = put(GOOD).header("grpc-encoding", "snappy");
+        assertEquals("12 grpc: Decompressor is not installed for grpc-encoding \"snappy\"", status(unknown));
+        for (var response : exchange(put(compressed(GOOD.drop(5).toArray())).header("grpc-encoding", "gzip"))) {
+            assertTrue(response.headers().firstValue("grpc-status").isEmpty());
+        }
+        var bomb = status(put(compressed(new byte[3_000_000])).header("grpc-encoding", "gzip"));
+        assertEquals("8 grpc: received message after decompression larger than max 2097152", bomb);
+        var broken = status(put(ByteString.fromInts(1, 0, 0, 0, 2, 1, 2)).header("grpc-encoding", "gzip"));
+        assertTrue(broken.startsWith("13 grpc: failed to decompress the received message"), broken);
+    }
+
+    private static ByteString compressed(byte[] message) throws Exception {
+        var sink = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(sink)) {
+            gzip.write(message);
+        }
+        int size = sink.size();
+        return ByteString.fromInts(1, size >>> 24, size >>> 16 & 255, size >>> 8 & 255, size & 255)
+                .concat(ByteString.fromArray(sink.toByteArray()));
+    }
+
+    @Test
+    void headers_thatAreWrong() throws Exception {
+        var timeout = put(GOOD).header("grpc-timeout", "soon");
+        assertEquals("13 malformed grpc-timeout: soon", status(timeout));
+        var late = put(GOOD).header("grpc-timeout", "1n");
+        assertEquals("4 context deadline exceeded", status(late));
+    }
+
+    @Test
+    void paths_thatAreNone() throws Exception {
+        assertEquals("12 malformed method name: \"/etcdserverpb.KV\"", status(inPieces("/etcdserverpb.KV", GOOD)));
+        assertEquals("12 unknown service etcdserverpb.KV/Put", status(inPieces("/etcdserverpb.KV/Put/more", GOOD)));
+    }
+
+    @Test
+    void wrongContentTypeOrMethod_isAnHttpError() throws Exception {
+        var json = put(GOOD).setHeader("content-type", "application/json");
+        assertEquals(List.of(415, 200), codes(exchange(json)));
+        var get = put(GOOD).method("GET", HttpRequest.BodyPublishers.ofByteArray(GOOD.toArray()));
+        assertEquals(List.of(405, 200), codes(exchange(get)));
+    }
+
+    private static List<Integer> codes(List<HttpResponse<byte[]>> answers) {
+        return answers.stream().map(HttpResponse::statusCode).toList();
+    }
+
+    @Test
+    void garbageInStreams_isToldInTheTrailers() throws Exception {
+        var watch = "/etcdserverpb.Watch/Watch";
+        for (var body : List.of(ByteString.fromInts(7, 0, 0, 0, 0), ByteString.fromInts(0, 255, 255, 255, 255))) {
+            for (var answer : exchange(inPieces(watch, body, body))) assertEquals(200, answer.statusCode());
+        }
+        var unknown = inPieces(watch, GOOD).header("grpc-encoding", "snappy");
+        assertEquals("12 grpc: Decompressor is not installed for grpc-encoding \"snappy\"", status(unknown));
+    }
+}

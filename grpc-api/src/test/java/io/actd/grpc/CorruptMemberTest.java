@@ -1,0 +1,57 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.refusal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.api.WatchProgressRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CorruptMemberTest {
+    private static final String CORRUPT = "etcdserver: the data of this member is corrupt, it is being replaced";
+
+    private static HttpResponse<String> get(LiveServer server, String path) throws Exception {
+        try (var client = HttpClient.newHttpClient()) {
+            var uri = URI.create("http://127.0.0.1:" + server.port() + path);
+            return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    @Test
+    void storeIsCorrupt_memberAnswersNothingButHowItIs(@TempDir Path dir) throws Exception {
+        try (var server = LiveServer.start(dir)) {
+            var calls = new Calls(server);
+            calls.put("k", "v");
+            var events = new Answered<WatchRequest, WatchResponse>();
+            var watch = StreamCallsTest.watch(server.channel(), events);
+            watch.onNext(StreamCallsTest.create("k"));
+            assertTrue(events.next().getCreated());
+            server.member().state().markCorrupt();
+            assertEquals("UNAVAILABLE " + CORRUPT, refusal(() -> calls.get("k")));
+            assertEquals("UNAVAILABLE " + CORRUPT, refusal(() -> calls.put("k", "w")));
+            watch.onNext(WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                    .build());
+            assertEquals("UNAVAILABLE " + CORRUPT, events.status());
+            var status = server.call(
+                    "etcdserverpb.Maintenance/Status",
+                    StatusRequest.getDefaultInstance(),
+                    StatusResponse.getDefaultInstance());
+            assertEquals(CORRUPT, status.getErrors(0));
+            var health = get(server, "/health");
+            assertEquals(503, health.statusCode());
+            assertEquals("{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}\n", health.body());
+            assertEquals(503, get(server, "/readyz/data_corruption").statusCode());
+        }
+    }
+}

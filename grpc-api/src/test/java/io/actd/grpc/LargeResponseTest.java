@@ -1,0 +1,155 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeStreamResponse;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.actd.protocol.api.TxnRequest;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Responses that are read from the store while they are sent, and the limits on their memory. */
+class LargeResponseTest {
+    private static final int KEYS = 10;
+    private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(200_000));
+    private static final RangeRequest ALL =
+            RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l")).build();
+    private static final DeleteRangeRequest DELETE_ALL = DeleteRangeRequest.newBuilder()
+            .setKey(ALL.getKey())
+            .setRangeEnd(ALL.getRangeEnd())
+            .setPrevKv(true)
+            .build();
+    private static final String TOO_MANY_REQUESTS = "UNKNOWN etcdserver: too many requests";
+
+    private LiveServer server;
+    private Calls calls;
+
+    @BeforeEach
+    void fill(@TempDir Path dir) throws Exception {
+        server = LiveServer.start(dir);
+        calls = new Calls(server);
+        for (int i = 0; i < KEYS; i++) {
+            calls.put(PutRequest.newBuilder()
+                    .setKey(bytes("k" + i))
+                    .setValue(VALUE)
+                    .build());
+        }
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        server.close();
+    }
+
+    /** Leaves so many bytes of a share free. */
+    private void exhaust(Memory.Holder holder, long freeBytes) {
+        var share = server.member().memory().of(holder);
+        share.take(share.limitBytes() - freeBytes);
+    }
+
+    @Test
+    void writeTxnLargerThanTheFreeMemory_eachOperationSeesTheOnesBeforeIt() {
+        var before = calls.range(ALL).getKvsList();
+        exhaust(Memory.Holder.REPLIES, 1_500_000);
+        var range = RequestOp.newBuilder().setRequestRange(ALL);
+        var response = calls.txn(TxnRequest.newBuilder()
+                .addSuccess(range)
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(DELETE_ALL))
+                .addSuccess(range)
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder().setKey(bytes("other"))))
+                .build());
+        assertEquals(before, response.getResponses(0).getResponseRange().getKvsList());
+        assertEquals(before, response.getResponses(1).getResponseDeleteRange().getPrevKvsList());
+        assertEquals(0, response.getResponses(2).getResponseRange().getCount());
+    }
+
+    @Test
+    void nestedTxnOverJson_isOneDocument() throws Exception {
+        var all = "\"key\":\"aw==\",\"range_end\":\"bA==\"";
+        var body =
+                "{\"success\":[{\"request_txn\":{\"success\":[{\"request_range\":{%s,\"limit\":7}}]}},".formatted(all)
+                        + "{\"request_delete_range\":{%s,\"prev_kv\":true}}]}".formatted(all);
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/txn"))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+        try (var http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            var text = http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            var responses = Json.parse(text).get("responses");
+            var range =
+                    responses.get(0).get("response_txn").get("responses").get(0).get("response_range");
+            assertEquals("[header, kvs, more, count]", Json.fieldNames(range).toString());
+            assertEquals(7, range.get("kvs").size());
+            var deleted = responses.get(1).get("response_delete_range").get("prev_kvs");
+            assertEquals(KEYS, deleted.size());
+            assertEquals(
+                    Base64.getEncoder().encodeToString(VALUE.toByteArray()),
+                    deleted.get(9).get("value").asText());
+        }
+    }
+
+    @Test
+    void noMemoryForTheResponse_errorSaysThatTheWriteWasApplied() {
+        exhaust(Memory.Holder.REPLIES, 100_000);
+        assertEquals(
+                "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
+                LiveServer.refusal(() -> calls.delete(DELETE_ALL)));
+        assertEquals(0, calls.range(ALL).getCount());
+    }
+
+    @Test
+    void noMemoryForResponses_aWriteWithASmallResponseIsStillAnswered() {
+        calls.put("small", "old");
+        exhaust(Memory.Holder.REPLIES, 0);
+        var put = PutRequest.newBuilder().setKey(bytes("small")).setPrevKv(true);
+        assertEquals(bytes("old"), calls.put(put.build()).getPrevKv().getValue());
+    }
+
+    @Test
+    void noMemoryForARead_tooManyRequests() {
+        exhaust(Memory.Holder.REPLIES, 100_000);
+        var txn = TxnRequest.newBuilder();
+        for (int i = 0; i < KEYS; i++) {
+            txn.addSuccess(RequestOp.newBuilder()
+                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes("k" + i))));
+        }
+        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.txn(txn.build())));
+        var stream = LiveServer.unary("etcdserverpb.KV/RangeStream", ALL, RangeStreamResponse.getDefaultInstance());
+        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> ClientCalls.blockingServerStreamingCall(
+                        server.channel(), stream, CallOptions.DEFAULT, ALL)
+                .next()));
+    }
+
+    @Test
+    void waitingRequests_countInBytes_butStatusIsAlwaysServed() {
+        exhaust(Memory.Holder.CALLS, 10_000);
+        assertEquals(0, calls.get("short").getCount());
+        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.get("long".repeat(10_000))));
+        server.member().memory().of(Memory.Holder.CALLS).take(10_000);
+        var request = StatusRequest.getDefaultInstance();
+        var status = LiveServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
+        assertEquals(
+                LiveServer.MEMBER_ID,
+                ClientCalls.blockingUnaryCall(server.channel(), status, CallOptions.DEFAULT, request)
+                        .getLeader());
+    }
+}

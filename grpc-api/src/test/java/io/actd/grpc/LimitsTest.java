@@ -1,0 +1,503 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.await;
+import static io.actd.grpc.LiveServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.grpc.metrics.Limit;
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Limits on clients, set so low that harmless input reaches them. */
+class LimitsTest {
+    private static final int DATA = 0;
+    private static final int HEADERS = 1;
+    private static final int RST_STREAM = 3;
+    private static final int SETTINGS = 4;
+    private static final int PING = 6;
+    private static final int GOAWAY = 7;
+    private static final int WINDOW_UPDATE = 8;
+    private static final int FRAME_SIZE_ERROR = 6;
+    private static final int REFUSED_STREAM = 7;
+
+    @TempDir
+    private Path dir;
+
+    private Duration pingTimeout = Duration.ofMinutes(1);
+
+    private final Map<Limit, Integer> met = new ConcurrentHashMap<>();
+
+    private final ApiMetrics metrics = new ApiMetrics() {
+        @Override
+        public void limited(Limit limit) {
+            met.merge(limit, 1, Integer::sum);
+        }
+    };
+
+    private LiveServer start(int connections, String settings) throws Exception {
+        return start(connections, 0, settings);
+    }
+
+    private LiveServer start(int connections, int streams, String settings) throws Exception {
+        var defaults = ApiConfig.defaults("3.7.1");
+        var config = new ApiConfig(
+                defaults.serverVersion(),
+                defaults.maxRequestBytes(),
+                defaults.maxTxnOps(),
+                defaults.quotaBytes(),
+                streams,
+                connections,
+                defaults.electionTimeout(),
+                Duration.ofMillis(100),
+                pingTimeout,
+                defaults.corsOrigins(),
+                defaults.hostWhitelist(),
+                false,
+                true,
+                defaults.login(),
+                null);
+        return LiveServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
+    }
+
+    /** A bare HTTP/2 connection. */
+    private static Socket connect(LiveServer server) throws IOException {
+        var socket = new Socket("127.0.0.1", server.port());
+        socket.setSoTimeout(20_000);
+        socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        send(socket, SETTINGS, 0, 0, new byte[0]);
+        return socket;
+    }
+
+    private static void send(Socket socket, int type, int flags, int stream, byte[] payload) throws IOException {
+        socket.getOutputStream().write(frame(type, flags, stream, payload));
+    }
+
+    private static byte[] frame(int type, int flags, int stream, byte[] payload) {
+        var frame = new ByteArrayOutputStream();
+        frame.writeBytes(
+                new byte[] {0, (byte) (payload.length >> 8), (byte) payload.length, (byte) type, (byte) flags});
+        frame.writeBytes(new byte[] {0, 0, (byte) (stream >> 8), (byte) stream});
+        frame.writeBytes(payload);
+        return frame.toByteArray();
+    }
+
+    /** Sends a frame many times, at once: the server may end the connection after any of them. */
+    private static void flood(Socket socket, int frames, int type, byte[] payload) throws IOException {
+        var all = new ByteArrayOutputStream();
+        for (int i = 0; i < frames; i++) all.writeBytes(frame(type, 0, 0, payload));
+        socket.getOutputStream().write(all.toByteArray());
+    }
+
+    private static boolean ends(Socket socket) throws IOException {
+        try {
+            while (socket.getInputStream().read() >= 0) {}
+            return true;
+        } catch (SocketException reset) {
+            return true;
+        }
+    }
+
+    @Test
+    void connections_of_an_address() throws Exception {
+        try (var server = start(2, "");
+                var first = connect(server);
+                var second = connect(server)) {
+            assertTrue(first.getInputStream().read() >= 0);
+            assertTrue(second.getInputStream().read() >= 0);
+            try (var third = new Socket("127.0.0.1", server.port())) {
+                third.setSoTimeout(20_000);
+                assertTrue(ends(third));
+            }
+            assertEquals(Map.of(Limit.CONNECTIONS, 1), met);
+            second.close();
+            await("a place", () -> {
+                try (var next = connect(server)) {
+                    return next.getInputStream().read() >= 0;
+                } catch (IOException e) {
+                    return false;
+                }
+            });
+        }
+    }
+
+    @Test
+    void many_calls_on_one_connection() throws Exception {
+        try (var server = start(0, "")) {
+            var watches = new ArrayList<Answered<WatchRequest, WatchResponse>>();
+            for (int i = 0; i < 300; i++) {
+                var watch = new Answered<WatchRequest, WatchResponse>();
+                StreamCallsTest.watch(server.channel(), watch).onNext(StreamCallsTest.create("k"));
+                watches.add(watch);
+            }
+            for (var watch : watches) assertTrue(watch.next().getCreated());
+        }
+    }
+
+    @Test
+    void idle_connections_take_little_memory() throws Exception {
+        int connections = 200;
+        try (var server = start(0, "")) {
+            var open = new ArrayList<Socket>();
+            try {
+                open.add(connect(server)); // loads the classes
+                open.getFirst().getInputStream().readNBytes(9);
+                long before = usedHeap();
+                for (int i = 0; i < connections; i++) {
+                    open.add(connect(server));
+                    open.getLast().getInputStream().readNBytes(9); // the settings of the server
+                }
+                long each = (usedHeap() - before) / connections;
+                assertTrue(each < 100 << 10, each + " bytes");
+            } finally {
+                for (var socket : open) socket.close();
+            }
+        }
+    }
+
+    private static long usedHeap() {
+        System.gc();
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
+    @Test
+    void more_calls_than_one_connection_may_have() throws Exception {
+        try (var server = start(0, 3, "");
+                var socket = connect(server)) {
+            // None of these requests is complete, so all stay open.
+            for (int i = 0; i < 10; i++) send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.KV/Put"));
+            for (int refused = 0; refused < 6; refused++) assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
+            await("a count of each", () -> met.getOrDefault(Limit.CALLS, 0) >= 6);
+            assertEquals(
+                    2, new Calls(server).put("other", "connection").getHeader().getRevision());
+        }
+    }
+
+    @Test
+    void frames_that_do_nothing() throws Exception {
+        var few = "actd.api.idle-frames-per-second = 5";
+        try (var server = start(0, few);
+                var socket = connect(server)) {
+            flood(socket, 20, PING, new byte[8]);
+            assertTrue(ends(socket));
+            await("a count", () -> met.containsKey(Limit.FRAMES));
+        }
+    }
+
+    @Test
+    void settings_again_and_again() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            flood(socket, 1000, SETTINGS, new byte[0]);
+            assertTrue(ends(socket));
+            await("a count", () -> met.containsKey(Limit.FRAMES));
+        }
+    }
+
+    @Test
+    void idle_connections_but_not_quiet_watches() throws Exception {
+        try (var server = start(0, "actd.api.server.idle-timeout = 3 s")) {
+            var answers = new Answered<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
+            assertTrue(answers.next().getCreated());
+            try (var socket = connect(server)) {
+                assertTrue(ends(socket));
+            }
+            await("a count", () -> met.containsKey(Limit.IDLE));
+            assertTrue(answers.isQuiet());
+            assertEquals(1, met.get(Limit.IDLE));
+        }
+    }
+
+    @Test
+    void a_request_that_does_not_come() throws Exception {
+        try (var server = start(0, "actd.api.request-patience = 300 ms");
+                var socket = connect(server)) {
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
+            send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
+            await("a count", () -> met.containsKey(Limit.BODY));
+            await(
+                    "memory",
+                    () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void incompleteStreamMessage_timesOut() throws Exception {
+        try (var server = start(0, "actd.api.request-patience = 300 ms");
+                var socket = connect(server)) {
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
+            send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
+            await("a count", () -> met.containsKey(Limit.BODY));
+        }
+    }
+
+    @Test
+    void incompleteRequestsOfOneConnection_leaveRoomForOthers() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var requests = server.member().memory().of(Memory.Holder.REQUESTS);
+            long taken = requests.limitBytes() - 400_000;
+            requests.take(taken);
+            var incomplete = Arrays.copyOf(new byte[] {0, 0, 1, 0, 0}, 10_000);
+            for (int i = 0; i < 50; i++) {
+                send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Watch/Watch"));
+                send(socket, DATA, 0, 2 * i + 1, incomplete);
+            }
+            for (int i = 0; i < 50 + 15; i++) next(socket, HEADERS); // all responses begin, and some fail
+            var answers = new Answered<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k".repeat(30_000)));
+            assertTrue(answers.next().getCreated());
+            requests.free(taken);
+        }
+    }
+
+    @Test
+    void a_request_in_two_reads_holds_up_no_other_call() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var put = PutRequest.newBuilder()
+                    .setKey(bytes("k"))
+                    .setValue(bytes("v".repeat(20_000)))
+                    .build();
+            byte[] message = LiveServer.frame(put).toArray();
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
+            send(socket, DATA, 0, 1, Arrays.copyOf(message, 10_000));
+            ask(
+                    socket,
+                    3,
+                    "/etcdserverpb.KV/Range",
+                    RangeRequest.newBuilder().setKey(put.getKey()).build());
+            next(socket, DATA);
+            assertEquals(0, new Calls(server).get("k").getCount());
+
+            send(socket, DATA, 1, 1, Arrays.copyOfRange(message, 10_000, message.length));
+            next(socket, DATA);
+            assertEquals(put.getValue(), new Calls(server).get("k").getKvs(0).getValue());
+            var memory = server.member().memory();
+            await(
+                    "memory",
+                    () -> memory.of(Memory.Holder.REQUESTS).heldBytes()
+                                    + memory.of(Memory.Holder.CONNECTIONS).heldBytes()
+                            == 0);
+        }
+    }
+
+    @Test
+    void idleStreamsOfOneConnection_areLimited_andLeaveRoomForOthers() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            memory.take(memory.limitBytes() - 400_000);
+            for (int i = 0; i < 100; i++)
+                send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
+            await("a count", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
+            var answers = new Answered<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
+            assertTrue(answers.next().getCreated());
+        }
+    }
+
+    /** Unread answers wait in memory, up to a limit, and other clients go on. */
+    @Test
+    void answers_that_are_not_read() throws Exception {
+        try (var server = start(0, "")) {
+            var calls = new Calls(server);
+            var large = PutRequest.newBuilder()
+                    .setKey(bytes("large"))
+                    .setValue(ByteString.copyFrom(new byte[1 << 20]))
+                    .setPrevKv(true)
+                    .build();
+            calls.put(large);
+            var get = RangeRequest.newBuilder().setKey(large.getKey()).build();
+            var replies = server.member().memory().of(Memory.Holder.REPLIES);
+            try (var socket = connect(server)) {
+                int asked = (int) (replies.limitBytes() >> 20) + 10;
+                for (int i = 0; i < asked; i++) ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
+                await("most of the memory", () -> replies.heldBytes() > replies.limitBytes() * 2 / 3);
+                assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
+                assertTrue(replies.heldBytes() <= replies.limitBytes());
+
+                long rest = replies.limitBytes();
+                replies.take(rest);
+                assertEquals("UNKNOWN etcdserver: too many requests", LiveServer.refusal(() -> calls.range(get)));
+                assertEquals(3, calls.put("small", "v").getHeader().getRevision());
+                assertEquals(1, calls.get("small").getCount());
+                // The command was carried out, and only its answer is lost.
+                assertEquals(
+                        "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
+                        LiveServer.refusal(() -> calls.put(large)));
+                assertEquals(4, calls.get("small").getHeader().getRevision());
+                replies.free(rest);
+            }
+            await("memory", () -> replies.heldBytes() == 0);
+            assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
+            await("memory", () -> replies.heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void short_answers_that_are_not_read() throws Exception {
+        try (var server = start(0, "")) {
+            var calls = new Calls(server);
+            int length = 30_000;
+            calls.put("k", "v".repeat(length));
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            try (var socket = connect(server)) {
+                for (int i = 0; i < memory.limitBytes() / length + 20; i++)
+                    ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
+                next(socket, RST_STREAM);
+                assertTrue(met.containsKey(Limit.MEMORY));
+                assertEquals(length, calls.range(get).getKvs(0).getValue().size());
+            }
+            await("memory", () -> memory.heldBytes() == 0);
+        }
+    }
+
+    /** Two values are one whole answer; thirty are a long range, which is sent in parts. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void a_large_answer_that_stalls_is_counted_by_its_connection(int values) throws Exception {
+        try (var server = start(0, "actd.api.request-patience = 2 s")) {
+            var calls = new Calls(server);
+            for (int i = 0; i < values; i++) calls.put("k" + i, "v".repeat(100_000));
+            var get = RangeRequest.newBuilder()
+                    .setKey(bytes("k"))
+                    .setRangeEnd(bytes("l"))
+                    .build();
+            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            try (var socket = connect(server)) {
+                ask(socket, 1, "/etcdserverpb.KV/Range", get);
+                await("a count", () -> memory.heldBytes() > 30_000);
+                var replies = server.member().memory().of(Memory.Holder.REPLIES);
+                assertEquals(values == 2, replies.heldBytes() == 0, "only a long range has more to read");
+            }
+            await("memory", () -> memory.heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void a_large_answer_frees_its_memory_when_it_is_sent_or_reset() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            new Calls(server).put("k", "v".repeat(100_000));
+            var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
+            var replies = server.member().memory().of(Memory.Holder.REPLIES);
+            ask(socket, 1, "/etcdserverpb.KV/Range", get);
+            next(socket, HEADERS);
+            assertTrue(replies.heldBytes() > 100_000);
+            send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
+            send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
+            next(socket, HEADERS); // the trailers
+            await("memory", () -> replies.heldBytes() == 0);
+
+            ask(socket, 3, "/etcdserverpb.KV/Range", get);
+            next(socket, HEADERS);
+            assertTrue(replies.heldBytes() > 100_000);
+            send(socket, RST_STREAM, 0, 3, new byte[4]);
+            send(socket, PING, 0, 0, new byte[8]);
+            next(socket, PING);
+            assertEquals(0, replies.heldBytes());
+        }
+    }
+
+    @Test
+    void an_answer_keeps_to_the_window_of_its_stream() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            send(socket, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 3}); // INITIAL_WINDOW_SIZE
+            ask(
+                    socket,
+                    1,
+                    "/etcdserverpb.KV/Range",
+                    RangeRequest.newBuilder().setKey(bytes("k")).build());
+            assertEquals(3, next(socket, DATA).length);
+            send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 0, 0, 2});
+            var prefixEnd = next(socket, DATA);
+            assertEquals(2, prefixEnd.length);
+            send(socket, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 1, 0});
+            assertEquals(prefixEnd[1], next(socket, DATA).length);
+            next(socket, HEADERS);
+        }
+    }
+
+    @Test
+    void a_frame_that_is_too_long() throws Exception {
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            socket.getOutputStream().write(frame(DATA, 0, 1, new byte[(1 << 14) + 1]), 0, 9);
+            assertEquals(FRAME_SIZE_ERROR, next(socket, GOAWAY)[7]);
+            assertTrue(ends(socket));
+        }
+    }
+
+    @Test
+    void a_client_that_answers_no_ping() throws Exception {
+        pingTimeout = Duration.ofMillis(100);
+        try (var server = start(0, "");
+                var socket = connect(server)) {
+            send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
+            assertTrue(ends(socket));
+            assertEquals(Map.of(Limit.IDLE, 1), met);
+        }
+    }
+
+    /** The payload of the next frame of this type. */
+    private static byte[] next(Socket socket, int type) throws IOException {
+        var frames = new DataInputStream(socket.getInputStream());
+        while (true) {
+            int lengthAndType = frames.readInt();
+            frames.skipNBytes(5);
+            var payload = frames.readNBytes(lengthAndType >>> 8);
+            if ((lengthAndType & 0xff) == type) return payload;
+        }
+    }
+
+    /** A whole request, whose answer is never read. */
+    private static void ask(Socket socket, int stream, String path, MessageLite request) throws IOException {
+        send(socket, HEADERS, 4, stream, headers(path));
+        send(socket, DATA, 1, stream, LiveServer.frame(request).toArray());
+    }
+
+    /** HPACK with the names of its own table; nothing is remembered. */
+    private static byte[] headers(String path) {
+        var block = new ByteArrayOutputStream();
+        block.write(0x83); // :method POST
+        block.write(0x86); // :scheme http
+        literal(block, 4, path);
+        literal(block, 1, "x"); // :authority
+        literal(block, 31, "application/grpc"); // content-type
+        return block.toByteArray();
+    }
+
+    private static void literal(ByteArrayOutputStream block, int name, String value) {
+        block.write(Math.min(name, 15));
+        if (name >= 15) block.write(name - 15);
+        block.write(value.length());
+        block.writeBytes(value.getBytes(StandardCharsets.US_ASCII));
+    }
+}

@@ -1,0 +1,25 @@
+package io.actd.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.limit.RequestBuffer;
+import io.actd.persistence.environment.Memory;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+
+class RequestBufferTest {
+    @Test
+    void chunksOfOneByte_countWithTheirObjects_untilTheyAreTaken() {
+        var memory = Memory.unlimited();
+        var buffer = new RequestBuffer(memory);
+        for (int i = 0; i < 1000; i++) buffer.add(ByteString.fromInts(i));
+        assertTrue(buffer.tryReserve(0));
+        assertTrue(memory.heldBytes() > 40_000);
+
+        assertTrue(buffer.take(999).isCompact());
+        assertTrue(buffer.tryReserve(0));
+        assertTrue(memory.heldBytes() < 100);
+        assertEquals(ByteString.fromInts(999), buffer.bytes());
+    }
+}

@@ -1,0 +1,201 @@
+package io.actd.grpc;
+
+import static io.actd.grpc.LiveServer.bytes;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.bbolt.BoltFile;
+import io.actd.protocol.api.AuthEnableRequest;
+import io.actd.protocol.api.AuthEnableResponse;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleAddResponse;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserAddResponse;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthUserGrantRoleResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.SnapshotRequest;
+import io.actd.protocol.api.SnapshotResponse;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code Maintenance.Snapshot} (spec MT-13). Tests with real processes show that etcd accepts the file. */
+class SnapshotCallTest {
+    private static final MethodDescriptor<SnapshotRequest, SnapshotResponse> SNAPSHOT = LiveServer.method(
+            MethodType.SERVER_STREAMING,
+            "etcdserverpb.Maintenance/Snapshot",
+            SnapshotRequest.getDefaultInstance(),
+            SnapshotResponse.getDefaultInstance());
+
+    @TempDir
+    Path directory;
+
+    private static Iterator<SnapshotResponse> snapshot(LiveServer server) {
+        return ClientCalls.blockingServerStreamingCall(
+                server.channel(), SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance());
+    }
+
+    /** The file without its checksum, which is looked at. */
+    private Path save(Iterator<SnapshotResponse> parts) throws Exception {
+        var file = Files.createTempFile(directory, "snapshot", ".db");
+        var sha256 = MessageDigest.getInstance("SHA-256");
+        long remaining = -1;
+        try (var out = Files.newOutputStream(file)) {
+            while (parts.hasNext()) {
+                var part = parts.next();
+                if (!parts.hasNext()) {
+                    assertArrayEquals(sha256.digest(), part.getBlob().toByteArray());
+                    assertEquals(0, part.getRemainingBytes());
+                    break;
+                }
+                int length = part.getBlob().size();
+                assertEquals(part.getRemainingBytes() > 0 ? 32 << 10 : length, length);
+                if (remaining >= 0) assertEquals(remaining - length, part.getRemainingBytes());
+                remaining = part.getRemainingBytes();
+                sha256.update(part.getBlob().asReadOnlyByteBuffer());
+                part.getBlob().writeTo(out);
+            }
+        }
+        assertEquals(0, remaining);
+        assertEquals(0, Files.size(file) % 512);
+        return file;
+    }
+
+    private static TreeMap<ByteString, ByteString> rows(Path file, String bucket) {
+        var rows = new TreeMap<ByteString, ByteString>(ByteString.unsignedLexicographicalComparator());
+        try (var open = BoltFile.open(file)) {
+            open.read(bucket, (key, value) -> rows.put(ByteString.copyFrom(key), ByteString.copyFrom(value)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return rows;
+    }
+
+    @Test
+    void snapshot_holdsWhatWasAnsweredBefore_howeverLong() throws Exception {
+        try (var server = LiveServer.start(directory.resolve("member"))) {
+            var calls = new Calls(server);
+            for (int round = 0; round < 30; round++) {
+                var value = ByteString.copyFrom(new byte[1 << (round % 21)]);
+                calls.put(PutRequest.newBuilder()
+                        .setKey(bytes("k" + round))
+                        .setValue(value)
+                        .build());
+                if (round % 7 == 0) {
+                    // As many rows as revisions, the last one just answered.
+                    assertEquals(round + 1, rows(save(snapshot(server)), "key").size());
+                }
+            }
+            assertEquals(1, rows(save(snapshot(server)), "members").size());
+            assertEquals(bytes("3.7.0"), rows(save(snapshot(server)), "cluster").get(bytes("clusterVersion")));
+        }
+    }
+
+    /** Its length is announced before it is read; so keys written or compacted meanwhile must not change it. */
+    @Test
+    void snapshot_isWhole_whileKeysAreWrittenAndCompacted() throws Exception {
+        try (var server = LiveServer.start(directory.resolve("member"))) {
+            var calls = new Calls(server);
+            var ending = new AtomicBoolean();
+            var writer = Thread.ofPlatform().start(() -> {
+                for (int i = 0; !ending.get(); i++) {
+                    calls.put("k" + i % 50, "v".repeat(i % 3000));
+                    if (i % 100 == 99) calls.compact(i - 20, false);
+                }
+            });
+            try {
+                for (int round = 0; round < 25; round++) {
+                    var rows = rows(save(snapshot(server)), "key");
+                    var next = rows(save(snapshot(server)), "key");
+                    assertTrue(rows.isEmpty()
+                            || ByteString.unsignedLexicographicalComparator().compare(rows.lastKey(), next.lastKey())
+                                    <= 0);
+                }
+            } finally {
+                ending.set(true);
+                writer.join();
+            }
+        }
+    }
+
+    @Test
+    void clientsThatLeave_holdNothing() throws Exception {
+        try (var server = LiveServer.start(directory.resolve("member"))) {
+            var calls = new Calls(server);
+            var value = ByteString.copyFrom(new byte[1 << 20]);
+            for (int i = 0; i < 12; i++) {
+                calls.put(PutRequest.newBuilder()
+                        .setKey(bytes("k" + i))
+                        .setValue(value)
+                        .build());
+            }
+            var replies = server.member().memory().of(io.actd.persistence.environment.Memory.Holder.REPLIES);
+            var open = new ArrayList<io.grpc.ManagedChannel>();
+            for (int i = 0; i < 5; i++) {
+                var channel = server.newChannel();
+                open.add(channel);
+                ClientCalls.blockingServerStreamingCall(
+                                channel, SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance())
+                        .next();
+            }
+            assertTrue(replies.heldBytes() > 0);
+            open.forEach(io.grpc.ManagedChannel::shutdownNow);
+            LiveServer.await("all is given back", () -> replies.heldBytes() == 0);
+        }
+    }
+
+    @Test
+    void onlyRoot_mayTakeOne() throws Exception { // spec A-…: role root
+        try (var server = LiveServer.start(directory.resolve("member"))) {
+            server.call(
+                    "etcdserverpb.Auth/UserAdd",
+                    AuthUserAddRequest.newBuilder()
+                            .setName("root")
+                            .setPassword("pw")
+                            .build(),
+                    AuthUserAddResponse.getDefaultInstance());
+            server.call(
+                    "etcdserverpb.Auth/RoleAdd",
+                    AuthRoleAddRequest.newBuilder().setName("root").build(),
+                    AuthRoleAddResponse.getDefaultInstance());
+            server.call(
+                    "etcdserverpb.Auth/UserGrantRole",
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser("root")
+                            .setRole("root")
+                            .build(),
+                    AuthUserGrantRoleResponse.getDefaultInstance());
+            server.call(
+                    "etcdserverpb.Auth/AuthEnable",
+                    AuthEnableRequest.getDefaultInstance(),
+                    AuthEnableResponse.getDefaultInstance());
+            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", LiveServer.refusal(() -> snapshot(server)
+                    .next()));
+        }
+    }
+
+    @Test
+    void manySnapshots_atOnce() throws Exception {
+        try (var server = LiveServer.start(directory.resolve("member"))) {
+            new Calls(server).put("k", "v");
+            var all = List.of(snapshot(server), snapshot(server), snapshot(server), snapshot(server));
+            for (var each : all) assertEquals(1, rows(save(each), "key").size());
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.actd.grpc.recorded;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.SignedTokens;
+import io.actd.grpc.auth.Tokens;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.testkit.Authority;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The flags of a scenario, as far as the API layer has them, and the keys they name. */
+final class Flags {
+    private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
+
+    private final Map<String, String> values = new HashMap<>();
+
+    Flags(JsonNode flags) {
+        var last = "";
+        for (var flag : flags) {
+            var text = flag.asText();
+            if (!text.startsWith("--")) {
+                values.put(last, text);
+                continue;
+            }
+            var parts = text.substring(2).split("=", 2);
+            last = parts[0];
+            values.put(last, parts.length == 2 ? parts[1] : "true");
+        }
+    }
+
+    ApiConfig config() {
+        var defaults = ApiConfig.defaults("3.7.1");
+        return new ApiConfig(
+                defaults.serverVersion(),
+                Integer.parseInt(values.getOrDefault("max-request-bytes", "" + defaults.maxRequestBytes())),
+                Integer.parseInt(values.getOrDefault("max-txn-ops", "" + defaults.maxTxnOps())),
+                defaults.quotaBytes(),
+                defaults.maxConcurrentStreams(),
+                0,
+                defaults.electionTimeout(),
+                defaults.pingInterval(),
+                defaults.pingTimeout(),
+                Set.of(values.getOrDefault("cors", "*").split(",")),
+                Set.of(values.getOrDefault("host-whitelist", "*").split(",")),
+                false,
+                !values.getOrDefault("enable-grpc-gateway", "true").equals("false"),
+                login(),
+                null);
+    }
+
+    boolean has(String flag) {
+        return values.containsKey(flag);
+    }
+
+    LoginConfig login() {
+        // A cheap hash: what is compared does not depend on it.
+        return new LoginConfig(tokens(), has("client-cert-auth"), 4);
+    }
+
+    private Tokens tokens() {
+        var kind = values.getOrDefault("auth-token", "simple");
+        if (!kind.startsWith("jwt")) {
+            return new Tokens.Simple(Duration.ofSeconds(Long.parseLong(values.getOrDefault("auth-token-ttl", "300"))));
+        }
+        var method = option(kind, "sign-method").toLowerCase(Locale.ROOT);
+        return tokens(method, kind.contains("priv-key"), duration(option(kind, "ttl")));
+    }
+
+    private static String option(String kind, String name) {
+        var from = kind.indexOf(name + "=") + name.length() + 1;
+        return kind.substring(from).split(",", 2)[0];
+    }
+
+    private static Duration duration(String text) {
+        return Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
+    }
+
+    /** Tokens that are signed with a key of that name, such as {@code es256} or {@code other-es256}. */
+    static SignedTokens tokens(String key, boolean signing, Duration life) {
+        var method = key.substring(key.indexOf('-') + 1).toUpperCase(Locale.ROOT);
+        if (method.startsWith("HS")) {
+            var secret = new SecretKeySpec(
+                    key.repeat(16).getBytes(java.nio.charset.StandardCharsets.US_ASCII), "HmacSHA256");
+            return new SignedTokens(method, secret, secret, life);
+        }
+        var pair = KEYS.computeIfAbsent(
+                key, first -> method.startsWith("ES") ? Authority.keys("EC", 256) : Authority.keys("RSA", 2048));
+        return new SignedTokens(method, signing ? pair.getPrivate() : null, pair.getPublic(), life);
+    }
+}

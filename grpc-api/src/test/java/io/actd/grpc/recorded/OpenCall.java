@@ -1,0 +1,104 @@
+package io.actd.grpc.recorded;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.actd.grpc.Json;
+import io.actd.grpc.LiveServer;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A call of any kind whose messages are JSON with the names of the {@code .proto} files. */
+final class OpenCall extends ClientCall.Listener<DynamicMessage> {
+    private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames();
+    private static final long PATIENCE_SECONDS = 15;
+
+    private final MethodDescriptor method;
+    private final ClientCall<DynamicMessage, DynamicMessage> call;
+    private final LinkedBlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Status> ended = new CompletableFuture<>();
+
+    OpenCall(Channel channel, MethodDescriptor method, Metadata metadata) {
+        this.method = method;
+        var type = method.isClientStreaming()
+                ? MethodType.BIDI_STREAMING
+                : method.isServerStreaming() ? MethodType.SERVER_STREAMING : MethodType.UNARY;
+        this.call = channel.newCall(
+                LiveServer.method(
+                        type,
+                        method.getService().getFullName() + "/" + method.getName(),
+                        DynamicMessage.getDefaultInstance(method.getInputType()),
+                        DynamicMessage.getDefaultInstance(method.getOutputType())),
+                CallOptions.DEFAULT);
+        call.start(this, metadata);
+        call.request(Integer.MAX_VALUE);
+    }
+
+    void send(String json) throws InvalidProtocolBufferException {
+        var message = DynamicMessage.newBuilder(method.getInputType());
+        JsonFormat.parser().merge(json, message);
+        call.sendMessage(message.build());
+        if (!method.isClientStreaming()) call.halfClose();
+    }
+
+    void halfClose() {
+        if (method.isClientStreaming()) call.halfClose();
+    }
+
+    void cancel() {
+        call.cancel("enough", null);
+    }
+
+    @Override
+    public void onMessage(DynamicMessage message) {
+        try {
+            answers.add(Json.parse(PRINTER.print(message)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        ended.complete(status);
+    }
+
+    /** The next answers: so many, or fewer if no more came in time. */
+    JsonNode next(int count) throws InterruptedException {
+        var next = JsonNodeFactory.instance.arrayNode();
+        while (next.size() < count) {
+            var answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            if (answer == null) break;
+            next.add(answer);
+        }
+        return next;
+    }
+
+    /** All that are left; to be asked when the call has ended. */
+    JsonNode rest() {
+        var rest = JsonNodeFactory.instance.arrayNode();
+        for (var answer = answers.poll(); answer != null; answer = answers.poll()) rest.add(answer);
+        return rest;
+    }
+
+    Status end() throws Exception {
+        return ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** An answer that comes although none should, null if there is none within a moment. */
+    @Nullable
+    JsonNode surprise() throws InterruptedException {
+        return answers.poll(300, TimeUnit.MILLISECONDS);
+    }
+}

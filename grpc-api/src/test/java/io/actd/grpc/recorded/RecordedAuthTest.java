@@ -1,0 +1,22 @@
+package io.actd.grpc.recorded;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Users, roles, rights and tokens as etcd has them (spec O-2, C-6, TX-20, A-1 to ). */
+@Execution(ExecutionMode.CONCURRENT)
+class RecordedAuthTest {
+    @TestFactory
+    Stream<DynamicTest> auth() throws Exception {
+        return Recorded.scenarios("auth.jsonl");
+    }
+
+    /** Cases in which etcd does not do what a reader would expect. */
+    @TestFactory
+    Stream<DynamicTest> more() throws Exception {
+        return Recorded.scenarios("auth-more.jsonl");
+    }
+}

@@ -1,0 +1,22 @@
+package io.actd.grpc.recorded;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** JSON over HTTP as etcd's gateway speaks it (spec wire.md §8, §9). */
+@Execution(ExecutionMode.CONCURRENT)
+class RecordedGatewayTest {
+    @TestFactory
+    Stream<DynamicTest> gateway() throws Exception {
+        return Recorded.scenarios("gateway.jsonl", HttpPlayer::play);
+    }
+
+    /** Cases in which etcd does not do what a reader would expect. */
+    @TestFactory
+    Stream<DynamicTest> more() throws Exception {
+        return Recorded.scenarios("gateway-more.jsonl", HttpPlayer::play);
+    }
+}

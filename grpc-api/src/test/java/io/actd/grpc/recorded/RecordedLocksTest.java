@@ -1,0 +1,16 @@
+package io.actd.grpc.recorded;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Locks and elections as etcd has them (spec LK-1 to LK-10, EL-1 to EL-9). */
+@Execution(ExecutionMode.CONCURRENT)
+class RecordedLocksTest {
+    @TestFactory
+    Stream<DynamicTest> locksAndElections() throws Exception {
+        return Recorded.scenarios("lock-election.jsonl");
+    }
+}

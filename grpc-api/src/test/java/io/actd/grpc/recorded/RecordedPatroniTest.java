@@ -1,0 +1,15 @@
+package io.actd.grpc.recorded;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** All requests that Patroni sends to etcd's gateway. */
+@Isolated("its leases end after two seconds")
+class RecordedPatroniTest {
+    @TestFactory
+    Stream<DynamicTest> patroni() throws Exception {
+        return Recorded.scenarios("patroni.jsonl", HttpPlayer::play);
+    }
+}

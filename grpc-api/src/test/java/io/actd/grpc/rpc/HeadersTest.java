@@ -1,0 +1,69 @@
+package io.actd.grpc.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.RpcFailure;
+import java.nio.charset.StandardCharsets;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How the metadata of a call are read. */
+class HeadersTest {
+    private static Caller read(String... namesAndValues) {
+        HttpRequest request = HttpRequest.POST("/");
+        // pekko puts an added header in front.
+        for (int i = namesAndValues.length - 2; i >= 0; i -= 2) {
+            request = request.addHeader(RawHeader.create(namesAndValues[i], namesAndValues[i + 1]));
+        }
+        return GrpcHeaders.of((org.apache.pekko.http.scaladsl.model.HttpRequest) request)
+                .caller();
+    }
+
+    @Test
+    void hasLeader_exactlyTrueAndTheFirstValue() { // spec MD-2
+        assertTrue(read("hasleader", "true").requireLeader());
+        assertFalse(read("hasleader", "True").requireLeader());
+        assertFalse(read("hasleader", "false", "hasleader", "true").requireLeader());
+    }
+
+    @Test
+    void token_orElseAuthorization() { // spec A-18
+        assertNull(read("x", "y").token());
+        assertEquals(
+                "a.1",
+                read("authorization", "b.2", "token", "a.1", "token", "c.3").token());
+        assertEquals("b.2", read("authorization", "Bearer b.2").token());
+        assertEquals("bearer b.2", read("token", "bearer b.2").token());
+        assertEquals("", read("authorization", "b.2", "token", "").token());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "S", "5s", "-1S", "123456789S"})
+    void malformedTimeouts(String text) {
+        assertThrows(RpcFailure.class, () -> read("grpc-timeout", text));
+    }
+
+    @Test
+    void clientApiVersion_mustBeUtf8() { // spec O-1
+        assertTrue(read("client-api-version", "3.6").apiVersionIsUtf8());
+        var bytes = "3.6-grün".getBytes(StandardCharsets.UTF_8);
+        var version = new String(bytes, StandardCharsets.ISO_8859_1);
+        assertTrue(read("client-api-version", version).apiVersionIsUtf8());
+        assertFalse(read("client-api-version", "3.6\u00ff").apiVersionIsUtf8());
+        assertFalse(read("client-api-version", "3.6\ufffd").apiVersionIsUtf8());
+    }
+
+    @Test
+    void statusMessages_arePercentEncoded() {
+        assertEquals("etcdserver: no leader", Answers.percentEncoded("etcdserver: no leader"));
+        assertEquals("100%25 gr%C3%BCn%0A", Answers.percentEncoded("100% grün\n"));
+    }
+}

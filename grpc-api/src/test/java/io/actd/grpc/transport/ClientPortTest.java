@@ -1,0 +1,123 @@
+package io.actd.grpc.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.actd.grpc.LiveServer;
+import io.actd.grpc.Traffic;
+import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.recorded.Certificates;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+@Timeout(60)
+class ClientPortTest {
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
+    private static final byte[] REQUEST = "GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
+    private static LiveServer member;
+    private static Certificates certificates;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
+        member = LiveServer.start(dir);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        certificates.close();
+        member.close();
+    }
+
+    private static String get(Socket socket) throws IOException {
+        try (socket) {
+            socket.getOutputStream().write(REQUEST);
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    @Test
+    void portWithBothSchemes_servesPlaintextAndTls() throws Exception {
+        int port = member.api()
+                .bind(new Endpoint(ANY_PORT, true, certificates.server(false)), Traffic.ALL)
+                .port();
+        assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
+        assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
+                .contains("etcdserver"));
+    }
+
+    @Test
+    void plaintextOnTlsPort_isRejectedAndLogged() throws Exception {
+        var lines = new LinkedBlockingQueue<String>();
+        var appender = new AppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getMessage() + event.getKeyValuePairs());
+            }
+        };
+        appender.start();
+        var logger = (Logger) LoggerFactory.getLogger(ClientLimits.class);
+        logger.addAppender(appender);
+        try {
+            int port = member.api()
+                    .bind(new Endpoint(ANY_PORT, false, certificates.server(false)), Traffic.ALL)
+                    .port();
+            var socket = new Socket("127.0.0.1", port);
+            var address = socket.getLocalSocketAddress().toString();
+            assertFalse(get(socket).contains("etcdserver"));
+            var line = lines.take();
+            while (!line.contains(address)) line = lines.take();
+            assertTrue(line.contains("does not look like a TLS handshake"), line);
+        } finally {
+            logger.detachAppender(appender);
+        }
+    }
+
+    @Test
+    void unixSocket_replacesAStaleFileButNotALiveOne(@TempDir Path dir) throws Exception {
+        var address = UnixDomainSocketAddress.of(dir.resolve("s"));
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address).close();
+        var endpoint = new Endpoint(address, true, null);
+        var server = member.api().bind(endpoint, Traffic.ALL);
+        assertThrows(IOException.class, () -> member.api().bind(endpoint, Traffic.ALL));
+        try (var client = SocketChannel.open(address)) {
+            client.write(ByteBuffer.wrap(REQUEST));
+            var response = Channels.newInputStream(client).readAllBytes();
+            assertTrue(new String(response, StandardCharsets.ISO_8859_1).contains("etcdserver"));
+        }
+        server.stop(Duration.ZERO).toCompletableFuture().get();
+        assertFalse(Files.exists(address.getPath()));
+    }
+
+    @Test
+    void regularFileAtSocketPath_isKept(@TempDir Path dir) throws Exception {
+        var file = Files.writeString(dir.resolve("s"), "data");
+        var endpoint = new Endpoint(UnixDomainSocketAddress.of(file), true, null);
+        assertThrows(IOException.class, () -> member.api().bind(endpoint, Traffic.ALL));
+        assertEquals("data", Files.readString(file));
+    }
+}

@@ -1,0 +1,265 @@
+package io.actd.grpc.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.Calls;
+import io.actd.grpc.LiveServer;
+import io.actd.persistence.environment.Memory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** HTTP/1 over a bare socket. */
+@Timeout(60)
+class Http1Test {
+    private static final String KEY = "{\"key\":\"YQ==\"}";
+    private static final String PUT = post("kv/put", KEY, "");
+    private static final String OK = "HTTP/1.1 200 OK";
+
+    private static LiveServer server;
+
+    private Socket socket;
+    private BufferedReader in;
+    private long revisionBefore;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        server = LiveServer.start(dir);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        server.close();
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        socket = new Socket("127.0.0.1", server.port());
+        socket.setSoTimeout(30_000);
+        socket.setTcpNoDelay(true);
+        in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+        revisionBefore = server.member().state().store().revision();
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        socket.close();
+    }
+
+    private long writes() {
+        return server.member().state().store().revision() - revisionBefore;
+    }
+
+    private static String post(String path, String body, String headers) {
+        return "POST /v3/" + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length() + "\r\n" + headers
+                + "\r\n" + body;
+    }
+
+    private void send(String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** The lines of the head without the time, and the body if the head says its length. */
+    private List<String> response() throws IOException {
+        var lines = new ArrayList<String>();
+        int length = 0;
+        for (var line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
+            lines.add(line.replaceAll("^Date: .* GMT", "Date"));
+            if (line.startsWith("Content-Length: ")) length = Integer.parseInt(line.split(" ")[1]);
+        }
+        var body = new StringBuilder();
+        while (body.length() < length) body.append((char) in.read());
+        lines.add(body.toString());
+        return lines;
+    }
+
+    private List<String> ask(String request) throws IOException {
+        send(request);
+        return response();
+    }
+
+    @Test
+    void answers_areTheSame_beforeAndAfterAnError() throws IOException {
+        ask(PUT);
+        var before = ask(post("kv/range", KEY, ""));
+        assertEquals(OK, before.getFirst());
+        assertEquals(OK, ask(post("maintenance/status", "{}", "")).getFirst());
+        assertEquals(before, ask(post("kv/range", KEY, "")));
+        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/range", "{}", "")).getFirst());
+        assertEquals(before, ask(post("kv/range", KEY, "")));
+    }
+
+    @Test
+    void writeWithAStreamedAnswer_isCarriedOutOnce() throws IOException {
+        assertTrue(ask(post("kv/put", KEY, "TE: trailers\r\n")).contains("Transfer-Encoding: chunked"));
+        assertEquals(1, writes());
+    }
+
+    @Test
+    void errorAsTheFirstAnswer_leavesTheConnectionUsable() throws IOException {
+        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/put", "{}", "")).getFirst());
+        assertEquals(OK, ask(PUT).getFirst());
+        assertEquals(1, writes());
+    }
+
+    @Test
+    void clientReadsLate_getsEveryAnswerWhole() throws IOException {
+        ask(post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(15_000) + "\"}", ""));
+        var range = post("kv/range", KEY, "");
+        var answer = ask(range);
+        int moreThanTheSocketHolds = 400;
+        for (int i = 0; i < moreThanTheSocketHolds; i++) {
+            send(range);
+            new Calls(server).get("b"); // meanwhile the server answers
+        }
+        for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(answer, response());
+    }
+
+    @Test
+    void changedHeader_isSeen() throws IOException {
+        assertEquals(OK, ask(post("kv/put", KEY, "Grpc-Timeout: 9M\r\n")).getFirst());
+        assertTrue(ask(post("kv/put", KEY, "Grpc-Timeout: 9X\r\n")).getLast().contains("invalid grpc-timeout"));
+    }
+
+    @Test
+    void requestsWithoutWaiting_areAnsweredInOrder() throws IOException {
+        for (int i = 0; i < 50; i++) send(PUT);
+        for (int i = 1; i <= 50; i++)
+            assertTrue(response().getLast().contains("\"revision\":\"" + (revisionBefore + i) + "\""));
+    }
+
+    @Test
+    void requestInTwoPieces_isAnswered_whereverItIsCut() throws IOException {
+        for (int cut = PUT.length() - 1; cut > 0; cut--) {
+            send(PUT.substring(0, cut));
+            new Calls(server).get("a"); // meanwhile the server reads the first piece
+            assertEquals(OK, ask(PUT.substring(cut)).getFirst());
+        }
+        assertEquals(PUT.length() - 1, writes());
+    }
+
+    @Test
+    void slowBody_countsAsHeldMemory_andIsAnswered() throws Exception {
+        send(PUT.substring(0, PUT.length() - 1));
+        LiveServer.await(
+                "counted",
+                () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() > 0);
+        assertEquals(OK, ask("}").getFirst());
+    }
+
+    @Test
+    void clientAsksToClose_theConnectionEnds() throws IOException {
+        assertEquals(OK, ask(post("kv/put", KEY, "Connection: close\r\n")).getFirst());
+        assertEquals(-1, in.read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 1", "Transfer-Encoding: chunked", "Host: b"})
+    void contradictingHeaders_areRefused(String header) throws IOException {
+        assertEquals(
+                "HTTP/1.1 400 Bad Request",
+                ask(post("kv/put", KEY, header + "\r\n")).getFirst());
+        assertEquals(0, writes());
+    }
+
+    @Test
+    void clientLeavesWhileItWaitsForALock_theKeyGoes() throws Exception { // spec LK-8
+        var lock = post("lock/lock", "{\"name\":\"bA==\"}", "");
+        ask(lock);
+        send(lock);
+        LiveServer.await("in line", () -> writes() == 2);
+        socket.close();
+        LiveServer.await("the key goes", () -> writes() == 3);
+    }
+
+    @Test
+    void http10WithoutHost_isServed() throws IOException {
+        assertEquals(
+                OK, ask("OPTIONS / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").getFirst());
+        assertEquals(OK, ask("GET /health HTTP/1.0\r\n\r\n").getFirst());
+        assertEquals(-1, in.read());
+    }
+
+    @Test
+    void clientClosesItsSideAfterTheRequest_getsTheResponse() throws IOException {
+        var put = "{\"key\":\"aGFsZg==\"}";
+        send("POST /v3/kv/put HTTP/1.0\r\nContent-Length: " + put.length() + "\r\n\r\n" + put);
+        socket.shutdownOutput();
+        var response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        assertTrue(response.contains("revision"), response);
+    }
+
+    @Test
+    void incompleteHeadOfShortFields_countsTheirObjects() throws Exception {
+        send("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000));
+        var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+        LiveServer.await("memory", () -> memory.heldBytes() > 100_000);
+    }
+
+    @Test
+    void http11WithoutHost_isRejected() throws IOException {
+        assertEquals(
+                "HTTP/1.1 400 Bad Request", ask("GET /health HTTP/1.1\r\n\r\n").getFirst());
+    }
+
+    @Test
+    void clientExpectsContinue_getsIt() throws IOException {
+        var request = post("kv/put", KEY, "Expect: 100-continue\r\n");
+        assertEquals("HTTP/1.1 100 Continue", ask(request.replace(KEY, "")).getFirst());
+        assertEquals(OK, ask(KEY).getFirst());
+    }
+
+    @Test
+    void headRequest_getsNoBody() throws IOException {
+        send("HEAD /metrics HTTP/1.1\r\nHost: a\r\n\r\n");
+        while (!in.readLine().isEmpty()) {}
+        assertEquals(OK, ask(PUT).getFirst());
+    }
+
+    @Test
+    void incompleteHeader_countsAsHeldMemory() throws Exception {
+        var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+        send("GET / HTTP/1.1\r\nX: " + "v".repeat(50_000));
+        LiveServer.await("counted", () -> memory.heldBytes() > 50_000);
+        socket.close();
+        LiveServer.await("freed", () -> memory.heldBytes() == 0);
+    }
+
+    @Test
+    void webSocketWithIncompleteJson_countsAsHeldMemory() throws Exception {
+        var memory = server.member().memory().of(Memory.Holder.REQUESTS);
+        try (var client = HttpClient.newHttpClient()) {
+            var uri = URI.create("ws://127.0.0.1:" + server.port() + "/v3/watch");
+            var webSocket = client.newWebSocketBuilder()
+                    .buildAsync(uri, new WebSocket.Listener() {})
+                    .get();
+            try {
+                webSocket
+                        .sendText("{\"create_request\":{\"key\":\"" + "A".repeat(1 << 20), true)
+                        .get();
+                LiveServer.await("counted", () -> memory.heldBytes() > 1 << 20);
+            } finally {
+                webSocket.abort();
+            }
+        }
+        LiveServer.await("freed", () -> memory.heldBytes() == 0);
+    }
+}

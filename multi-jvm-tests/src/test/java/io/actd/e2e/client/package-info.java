@@ -1,5 +1,0 @@
-/** A thin gRPC client for etcd's API. It can also send requests that a normal client would not send. */
-@NullMarked
-package io.actd.e2e.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Sends the same random requests to etcd and actd and compares every answer. */
-@NullMarked
-package io.actd.e2e.differential;
-
-import org.jspecify.annotations.NullMarked;

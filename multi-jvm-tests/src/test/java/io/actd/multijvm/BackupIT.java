@@ -1,0 +1,102 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code actdctl backup run} as a process of its own, which the test kills just as it kills the server. */
+@Tag("soak")
+class BackupIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int WRITES = 2_000;
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private static String tool(Object... words) {
+        var line = new ArrayList<>(List.of("../bin/actdctl", "backup"));
+        Stream.of(words).map(Object::toString).forEach(line::add);
+        var result = Command.run(line, Map.of(), "");
+        assertEquals(0, result.exitCode(), () -> line + ": " + result.all());
+        return result.out();
+    }
+
+    private static Process save(ServerProcess member, Path backup) throws Exception {
+        var words = List.of("../bin/actdctl", "--endpoints", member.endpoint(), "backup", "run", backup.toString());
+        return new ProcessBuilder(words).inheritIO().start();
+    }
+
+    /** The newest revision that can be restored from the backup. */
+    private static Optional<Long> saved(Path backup) {
+        var result = Command.run(List.of("../bin/actdctl", "backup", "list", backup.toString()), Map.of(), "");
+        var cells = result.out().strip().split(", ");
+        return result.exitCode() == 0 && cells.length > 3 ? Optional.of(Long.parseLong(cells[3])) : Optional.empty();
+    }
+
+    /** Returns the last revision. */
+    private static long write(ServerProcess member, int count) {
+        try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+            long revision = 0;
+            for (int i = 0; i < count; i++) {
+                revision = client.put("key" + i % 100, "value " + i).getHeader().getRevision();
+            }
+            return revision;
+        }
+    }
+
+    @Test
+    void whatWasSaved_isThereAfterASuddenEndOfAll() throws Exception {
+        var member = servers.start();
+        var backup = servers.newDirectory().resolve("backup");
+        var saving = save(member, backup);
+        try {
+            long written = write(member, WRITES);
+            Await.seldom("the backup has revision " + written, PATIENCE, () -> saved(backup)
+                    .filter(revision -> revision >= written));
+            List<?> pairs;
+            try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+                pairs = client.all(written).getKvsList();
+            }
+            write(member, WRITES);
+            saving.destroyForcibly();
+            member.kill9();
+
+            assertTrue(tool("verify", backup).contains("1 times the replay had the hash"));
+            var config = servers.configure(member.config().target());
+            tool(
+                    "restore",
+                    backup,
+                    "--at",
+                    written,
+                    "--data-dir",
+                    config.dataDir(),
+                    "--initial-cluster",
+                    "default=" + config.peerUrl(),
+                    "--initial-advertise-peer-urls",
+                    config.peerUrl());
+            try (var client =
+                    EtcdClient.connect(servers.launch(config).awaitReady().endpoint(), PATIENCE)) {
+                var restored = client.all(0);
+                assertEquals(pairs, restored.getKvsList());
+                assertEquals(written, restored.getHeader().getRevision());
+            }
+        } finally {
+            saving.destroyForcibly();
+        }
+    }
+}

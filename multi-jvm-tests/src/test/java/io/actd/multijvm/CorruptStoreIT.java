@@ -1,0 +1,150 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.backend.Engine;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A disk returns wrong data although no file looks damaged (docs/lost-disks.md). */
+@Tag("soak")
+class CorruptStoreIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String KEY = "balance";
+    private static final String REFUSED = "etcdserver: the data of this member is corrupt, it is being replaced";
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    @Test
+    void memberWithAnotherValue_isNamed_stopsAnswering_andGetsTheRightOneFromTheOthers() throws IOException {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "in etcd the operator has to replace the member");
+        Members cluster =
+                Members.start(servers, 3, "--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=100ms");
+        ServerProcess corrupt = cluster.follower();
+        String id = Long.toHexString(Members.id(corrupt));
+        long revision = Members.put(corrupt, KEY, "100").getHeader().getRevision();
+        cluster.awaitEqualHashes();
+
+        corrupt.terminate();
+        change(corrupt.config().dataDir().resolve("member").resolve("snap"), "999");
+        corrupt.restart();
+
+        try (EtcdClient client = EtcdClient.connect(corrupt.endpoint())) {
+            awaitAnswer(client, "999");
+            client.compact(revision);
+            awaitAnswer(client, REFUSED);
+            Members.put(cluster.leader(), "meanwhile", "writes go on");
+            awaitAnswer(client, "100");
+        }
+        assertEquals("writes go on", Members.get(corrupt, "meanwhile"));
+        cluster.awaitEqualHashes();
+        String named = "the data of member " + id + " is corrupt";
+        assertTrue(cluster.members().stream()
+                .anyMatch(member ->
+                        member.log().find(line -> line.contains(named)).isPresent()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--corrupt-check-time=1s", "--feature-gates=InitialCorruptCheck=true"})
+    void otherChecks_needNoCompaction(String flag) throws IOException {
+        ServerProcess corrupt = stoppedFollower(flag);
+        change(corrupt.config().dataDir().resolve("member/snap"), "999");
+        try (EtcdClient client = EtcdClient.connect(corrupt.restart().endpoint())) {
+            awaitAnswer(client, "100");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void memberWithADamagedTable_getsItsDataFromTheOthers(boolean hasNewestRevision) throws IOException {
+        Assumptions.assumeTrue(System.getenv("ETCD_BACKEND") == null, "this is about the files of LevelDB");
+        ServerProcess damaged = stoppedFollower();
+        damaged.restart(); // a start makes a table
+        if (!hasNewestRevision) Members.put(damaged, "later", "1");
+        damaged.terminate();
+        var revisions = damaged.config().dataDir().resolve("member/snap/db/revisions");
+        try (var tables = Files.newDirectoryStream(revisions, "*.sst")) {
+            var table = tables.iterator().next();
+            var content = Files.readAllBytes(table);
+            content[content.length / 4] ^= 1;
+            Files.write(table, content);
+        }
+        assertEquals("100", Members.get(damaged.restart(), KEY));
+        assertTrue(damaged.log().find(line -> line.contains("checksum")).isPresent());
+    }
+
+    private ServerProcess stoppedFollower(String... flags) {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "in etcd the operator has to replace the member");
+        Members cluster = Members.start(servers, 3, flags);
+        ServerProcess follower = cluster.follower();
+        Members.put(follower, KEY, "100");
+        cluster.awaitEqualHashes();
+        follower.terminate();
+        return follower;
+    }
+
+    /** Asks often, because a small store is replaced within seconds. */
+    private static void awaitAnswer(EtcdClient client, String expected) {
+        Await.until(expected, TIMEOUT, () -> expected.equals(localAnswer(client)));
+    }
+
+    /** This member's own answer for the key: its value, or the reason for the refusal. */
+    private static String localAnswer(EtcdClient client) {
+        var local = RangeRequest.newBuilder().setKey(EtcdClient.bytes(KEY)).setSerializable(true);
+        try {
+            return client.call(KVGrpc.getRangeMethod(), local.build())
+                    .getKvs(0)
+                    .getValue()
+                    .toStringUtf8();
+        } catch (StatusRuntimeException refused) {
+            return String.valueOf(refused.getStatus().getDescription());
+        }
+    }
+
+    /** Changes the value of the key in the store of a stopped member. */
+    private static void change(Path stores, String value) throws IOException {
+        var environment = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints());
+        Path store;
+        try (var directories = Files.list(stores)) {
+            store = directories.findFirst().orElseThrow();
+        }
+        try (var engine = Engine.NATIVE.open(store, environment);
+                var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
+            var changed = new WriteBatch();
+            while (rows.next()) {
+                var pair = KeyValue.parseFrom(rows.value());
+                if (!pair.getKey().toStringUtf8().equals(KEY)) continue;
+                var other = pair.toBuilder().setValue(EtcdClient.bytes(value));
+                changed.put(Bucket.KEY, rows.key(), other.build().toByteArray());
+            }
+            engine.write(changed, true);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.testkit.check.KeyRange;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.DuplexStream;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.load.Load;
+import io.actd.multijvm.load.Recording;
+import io.actd.multijvm.load.Server;
+import io.actd.multijvm.load.Verdict;
+import io.actd.multijvm.report.Counts;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The only member is killed under load. Use {@code -Dstories.scale=20 -Dstories.seed=7} for a long run. */
+class CrashIT {
+    private static final int CYCLES = Cluster.times(6);
+    private static final long SEED = Cluster.seed();
+    private static final int LEAST_WRITES = 100;
+    private static final int MORE_WRITES = 400;
+    private static final int IN_FLIGHT = 8;
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private int kills;
+
+    private record Alone(ServerProcess process) implements Server {
+        @Override
+        public EtcdClient connect() {
+            return EtcdClient.connect(process.endpoint());
+        }
+
+        @Override
+        public String identity() {
+            return "alone";
+        }
+    }
+
+    // spec P-8, R-9, W-30, track record D2
+    @Tag("soak")
+    @Test
+    void killedUnderLoad_losesNothingAndRepeatsNothing() {
+        Alone server = new Alone(servers.start());
+        Load load = Load.start(List.of(server), new Recording(), SEED).crowd(IN_FLIGHT);
+        boolean passed = false;
+        try {
+            killAgainAndAgain(server, load);
+            judge(server, load);
+            passed = true;
+        } finally {
+            Counts.addRun(passed, load.recording().count());
+            Counts.add("killed", kills);
+        }
+    }
+
+    private void killAgainAndAgain(Alone server, Load load) {
+        SplittableRandom random = new SplittableRandom(SEED);
+        while (kills < CYCLES) {
+            load.awaitWrites(LEAST_WRITES + random.nextInt(MORE_WRITES));
+            assertEquals(ServerProcess.KILLED, server.process().kill9(), "it lived until then");
+            kills++;
+            server.process().restart();
+        }
+    }
+
+    private void judge(Alone server, Load load) {
+        Verdict verdict = Verdict.on(load);
+        System.out.printf("crash: %d cycles, %s, seed %d%n", kills, verdict.figures(), SEED);
+        assertEquals(List.of(), verdict.problems());
+        try (EtcdClient client = server.connect()) {
+            assertEquals(verdict.pairs(), pairs(client, verdict.lastRevision()));
+            assertEquals(verdict.hash(), client.hashKv(verdict.lastRevision()).getHash());
+            List<Event> left = verdict.logBehindCompaction();
+            assertEquals(left, watch(client, verdict.compacted() + 1, left.size()));
+        }
+    }
+
+    private static List<KeyValue> pairs(EtcdClient client, long revision) {
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(KeyRange.ZERO)
+                .setRangeEnd(KeyRange.ZERO)
+                .setRevision(revision)
+                .build();
+        return client.call(KVGrpc.getRangeMethod(), all).getKvsList();
+    }
+
+    private static List<Event> watch(EtcdClient client, long revision, int howMany) {
+        try (DuplexStream<WatchRequest, WatchResponse> watch =
+                DuplexStream.open(client.channel(), WatchGrpc.getWatchMethod())) {
+            watch.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(KeyRange.ZERO)
+                            .setRangeEnd(KeyRange.ZERO)
+                            .setStartRevision(revision))
+                    .build());
+            Await.until(
+                    "full watch", Duration.ofSeconds(20), () -> events(watch).size() >= howMany);
+            return events(watch).subList(0, howMany);
+        }
+    }
+
+    private static List<Event> events(DuplexStream<WatchRequest, WatchResponse> watch) {
+        return watch.answers().stream()
+                .flatMap(answer -> answer.getEventsList().stream())
+                .toList();
+    }
+}

@@ -1,0 +1,193 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MemberAddRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.MemberRemoveRequest;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A member that is killed at any moment of its first start serves after the next start with the same command line. The
+ * moments are spread over the whole start; {@code -Dstories.scale=10} tries ten times as many.
+ */
+class FirstStartIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    @BeforeEach
+    void onlyOurs() {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd's first start can not always be repeated");
+    }
+
+    @Tag("soak")
+    @Test
+    void aloneAndKilledAtAnyMoment_nextStartServes() {
+        long wholeNanos = lengthOfAStart();
+        int moments = Cluster.times(4);
+        for (int i = 0; i < moments; i++) {
+            ServerProcess member = servers.launch(servers.configure(Target.underTest()));
+            killAfter(member, wholeNanos * (2 * i + 1) / (2 * moments));
+            serves(member.restart());
+            servers.closeAll();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "wal-before-create-rename",
+                "wal-after-create-rename-before-dirsync",
+                "wal-after-write-again-before-sync",
+                "backend-before-flush",
+                "backend-after-revisions",
+                "backend-after-flush"
+            })
+    @Tag("soak")
+    void aloneAndKilledAtAStep_nextStartServes(String failpoint) {
+        ServerConfig config = servers.configure(Target.underTest());
+        ServerProcess dying =
+                servers.launch(config.withEnvironment(FailpointSchedule.environment(failpoint + "=halt")));
+        assertEquals(ServerProcess.KILLED, dying.awaitExit(), failpoint);
+        serves(servers.launch(config).awaitReady());
+    }
+
+    @Tag("soak")
+    @Test
+    void founderKilledAtAnyMoment_clusterIsFounded() {
+        long wholeNanos = lengthOfAStart() * 2; // three at once take longer
+        int moments = Cluster.times(1);
+        for (int i = 0; i < moments; i++) {
+            Members cluster = Members.launch(servers, 3);
+            ServerProcess killed = cluster.member(i % 3);
+            killAfter(killed, wholeNanos * (2 * i + 1) / (2 * moments));
+            killed.relaunch();
+            cluster.members().forEach(ServerProcess::awaitReady);
+            cluster.members().forEach(FirstStartIT::serves);
+            servers.closeAll();
+        }
+    }
+
+    /** The joining member always receives the whole store, because the log of the first member is too short. */
+    @Tag("soak")
+    @Test
+    void joiningMemberKilledAtAnyMoment_joinsAndVotes() {
+        long wholeNanos = lengthOfAStart();
+        String[] shortLog = {"--snapshot-count=5", "--snapshot-catchup-entries=5"};
+        ServerProcess first = servers.start(shortLog);
+        for (int i = 0; i < 50; i++) {
+            Members.put(first, "key" + i, "value");
+        }
+        int moments = Cluster.times(1);
+        for (int i = 0; i < moments; i++) {
+            ServerConfig config = servers.configure(Target.underTest());
+            long id = addLearner(first, config.peerUrl());
+            String cluster = "default=" + first.config().peerUrl() + ",m" + i + "=" + config.peerUrl();
+            ServerProcess joining = servers.launch(config.in(cluster, "m" + i, "--initial-cluster-state", "existing"));
+            killAfter(joining, wholeNanos * (2 * i + 1) / (2 * moments));
+            joining.restart();
+            promote(first, id);
+            joining.kill9(); // it is a voter now, but may not know it yet
+            serves(joining.restart());
+            Members.awaitEqualHashes(List.of(first, joining));
+            remove(first, id);
+            joining.awaitExit();
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
+        ServerProcess first = servers.start();
+        ServerConfig config = servers.configure(Target.underTest());
+        addLearner(first, config.peerUrl());
+        first.pause();
+        String cluster = "default=" + first.config().peerUrl() + ",m=" + config.peerUrl();
+        ServerProcess joining = servers.launch(config.in(cluster, "m", "--initial-cluster-state", "existing"));
+        joining.log().await(first.config().peerUrl() + ": connected, but no response within", TIMEOUT);
+        first.resume();
+        joining.awaitReady();
+    }
+
+    /** Measures the second start, because the first must still read the program from the disk. */
+    private long lengthOfAStart() {
+        servers.start();
+        long begun = System.nanoTime();
+        servers.start();
+        long took = System.nanoTime() - begun;
+        servers.closeAll();
+        return took;
+    }
+
+    private static void killAfter(ServerProcess starting, long nanos) {
+        long until = System.nanoTime() + nanos;
+        Await.until("the moment comes", TIMEOUT, () -> System.nanoTime() >= until);
+        starting.kill9();
+    }
+
+    private static void serves(ServerProcess member) {
+        Members.put(member, "started", "again");
+        assertEquals("again", Members.get(member, "started"));
+    }
+
+    private static long addLearner(ServerProcess at, String peerUrl) {
+        MemberAddRequest request = MemberAddRequest.newBuilder()
+                .addPeerURLs(peerUrl)
+                .setIsLearner(true)
+                .build();
+        try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
+            return client.call(ClusterGrpc.getMemberAddMethod(), request)
+                    .getMember()
+                    .getID();
+        }
+    }
+
+    private static void promote(ServerProcess at, long id) {
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(id).build();
+        untilDone(at, ClusterGrpc.getMemberPromoteMethod(), request, "can only promote a learner member");
+    }
+
+    private static void remove(ServerProcess at, long id) {
+        MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+        untilDone(at, ClusterGrpc.getMemberRemoveMethod(), request, "member not found");
+    }
+
+    /** Asks until the change is made. The text is the error of a member that has already made it. */
+    private static <Q, R> void untilDone(
+            ServerProcess at, MethodDescriptor<Q, R> method, Q request, String alreadyDone) {
+        try (EtcdClient client = EtcdClient.connect(at.endpoint())) {
+            Await.seldom(method.getBareMethodName(), TIMEOUT, () -> {
+                try {
+                    return Optional.of(client.call(method, request));
+                } catch (StatusRuntimeException e) {
+                    String why = String.valueOf(e.getStatus().getDescription());
+                    return why.endsWith(alreadyDone) ? Optional.of(why) : Optional.empty();
+                }
+            });
+        }
+    }
+}

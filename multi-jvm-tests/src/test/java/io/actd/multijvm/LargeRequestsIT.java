@@ -1,0 +1,104 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.load.LargeRequests;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Large, valid requests of all kinds, in random order and at the same time, against three members with the heap of a 256 MiB
+ * container. {@code -Dstories.seed=N} chooses another order, {@code -Dstories.scale=N} runs N rounds.
+ */
+@Tag("soak")
+@Isolated
+class LargeRequestsIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final String HEAP = "-XX:+UseSerialGC -Xmn32m -Xmx128m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1";
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private final Random random = new Random(Long.getLong("stories.seed", 1));
+
+    @Test
+    void largeRequestsOnSmallHeaps_noMemberCrashesAndAllRestart() {
+        var cluster = Members.start(servers, Map.of("ACTD_JAVA_OPTS", HEAP), 3);
+        for (int round = 0; round < Integer.getInteger("stories.scale", 1); round++) {
+            try (var client =
+                    EtcdClient.connect(cluster.member(random.nextInt(3)).endpoint(), TIMEOUT)) {
+                var requests = new LargeRequests(client, random);
+                requests.fillValues();
+                var kinds = new ArrayList<>(requests.kinds().keySet());
+                Collections.shuffle(kinds, random);
+                sendFromThreeClients(cluster, new ConcurrentLinkedQueue<>(kinds));
+                cluster.awaitEqualHashes();
+                assertAllAlive(cluster, "all other requests");
+
+                try (var watcher = EtcdClient.connect(cluster.follower().endpoint())) {
+                    new LargeRequests(watcher, random).watchValues(0);
+                    assertTrue(requests.deleteValues() > LargeRequests.VALUES * 1_400_000L);
+                    assertAllAlive(cluster, "the delete");
+                    // Killed at once, so that the members are likely to replay the delete.
+                    cluster.members().forEach(ServerProcess::kill9);
+                }
+            }
+            cluster.members().forEach(ServerProcess::relaunch);
+            cluster.members().forEach(ServerProcess::awaitReady);
+            try (var client = EtcdClient.connect(cluster.leader().endpoint(), TIMEOUT)) {
+                long revision = Await.answer("a put", TIMEOUT, () -> client.put("after", "restart"))
+                        .getHeader()
+                        .getRevision();
+                assertEquals(0, client.get("value/000").getCount());
+                client.compact(revision);
+            }
+            cluster.awaitEqualHashes();
+            assertAllAlive(cluster, "the restart");
+        }
+    }
+
+    private void sendFromThreeClients(Members cluster, Queue<String> kinds) {
+        try (var threads = Executors.newCachedThreadPool()) {
+            cluster.members().stream()
+                    .map(member -> {
+                        var own = new Random(random.nextLong());
+                        return CompletableFuture.runAsync(() -> send(cluster, member, kinds, own), threads);
+                    })
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private static void send(Members cluster, ServerProcess member, Queue<String> kinds, Random random) {
+        try (var client = EtcdClient.connect(member.endpoint(), TIMEOUT)) {
+            var requests = new LargeRequests(client, random);
+            for (var kind = kinds.poll(); kind != null; kind = kinds.poll()) {
+                requests.kinds().get(kind).run();
+                assertAllAlive(cluster, kind);
+            }
+        }
+    }
+
+    private static void assertAllAlive(Members cluster, String after) {
+        var crashed = cluster.members().stream().filter(member -> !member.isAlive());
+        assertEquals(List.of(), crashed.map(ServerProcess::logFile).toList(), "members that crashed after " + after);
+    }
+}

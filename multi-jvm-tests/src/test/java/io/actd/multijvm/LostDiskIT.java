@@ -1,0 +1,211 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.testkit.Ports;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * A disk is lost, damaged, copied or put back to an earlier state, and the member is started again with its unchanged
+ * command line (docs/lost-disks.md). etcd loses acknowledged writes in the first two tests.
+ */
+class LostDiskIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));
+    private static final String WAITING = "waiting for other members";
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private Members cluster;
+    private ServerProcess m1;
+    private ServerProcess m2;
+    private ServerProcess m3;
+
+    @BeforeEach
+    void threeMembers() {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd loses acknowledged writes here");
+        cluster = Members.start(servers, 3);
+        m1 = cluster.member(0);
+        m2 = cluster.member(1);
+        m3 = cluster.member(2);
+    }
+
+    @Test
+    void diskLostWhileAnotherIsDown_noAcknowledgedWriteIsLost() {
+        m2.kill9();
+        put(m1, 50);
+        m1.kill9();
+        m3.kill9();
+        loseDisk(m3);
+
+        m2.relaunch();
+        m3.relaunch();
+        m3.log().await(WAITING, TIMEOUT);
+        servesNobody(m2);
+        servesNobody(m3);
+
+        m1.relaunch();
+        cluster.members().forEach(ServerProcess::awaitReady);
+        cluster.members()
+                .forEach(member ->
+                        assertEquals(50, count(member), member.config().name()));
+        cluster.awaitEqualHashes();
+    }
+
+    @Tag("soak")
+    @Test
+    void twoOfThreeDisksLost_noSecondHistoryBegins() {
+        put(m1, 100);
+        cluster.awaitEqualHashes();
+        cluster.members().forEach(ServerProcess::kill9);
+        loseDisk(m2);
+        loseDisk(m3);
+
+        m2.relaunch();
+        m3.relaunch();
+        m2.log().await(WAITING, TIMEOUT);
+        m3.log().await(WAITING, TIMEOUT);
+        m1.relaunch();
+        m1.log().await("became pre-candidate", TIMEOUT); // it cannot know whether it has every acknowledged write
+        cluster.members().forEach(LostDiskIT::servesNobody);
+        m1.kill9();
+
+        ServerProcess alone = servers.launch(m1.config().with("--force-new-cluster"));
+        alone.awaitReady();
+        assertEquals(100, count(alone));
+    }
+
+    @Tag("soak")
+    @Test
+    void diskPutBackToAnEarlierState_isReplaced() throws IOException {
+        put(m1, 10);
+        m3.kill9();
+        Path image = copyOfDisk(m3);
+        m3.restart();
+        put(m1, 100);
+        cluster.awaitEqualHashes();
+
+        m3.kill9();
+        putBack(image, m3);
+        m3.relaunch();
+        hasAll(m3, 100);
+        m3.log().await("put back to an earlier state", TIMEOUT);
+    }
+
+    /** A volume is missing at the start of its member and is attached again later. */
+    @Tag("soak")
+    @Test
+    void oldDiskComesBackAfterItWasReplaced_isReplacedItself() throws IOException {
+        put(m1, 10);
+        m3.kill9();
+        Path volume = copyOfDisk(m3);
+        loseDisk(m3);
+        m3.relaunch();
+        hasAll(m3, 10);
+        put(m1, 100);
+
+        m3.kill9();
+        putBack(volume, m3);
+        m3.relaunch();
+        hasAll(m3, 100);
+    }
+
+    @Tag("soak")
+    @Test
+    void copyOfADiskStartedBesideTheOriginal_isRefused() throws IOException {
+        put(m1, 10);
+        m3.kill9();
+        Path copied = copyOfDisk(m3);
+        m3.relaunch();
+        hasAll(m3, 10);
+        int[] ports = Ports.free(2);
+        ServerProcess copy = servers.launch(m3.config().with(copied, ports[0], ports[1]));
+        assertEquals(1, copy.awaitExit(), () -> copy.log().tail(20));
+        copy.log().await("is a copy of its data", TIMEOUT);
+        put(m1, 20);
+        cluster.awaitEqualHashes();
+    }
+
+    // ---- helpers
+
+    private Path copyOfDisk(ServerProcess member) throws IOException {
+        Path copy = servers.newDirectory().resolve("copy");
+        copy(member.config().dataDir(), copy);
+        return copy;
+    }
+
+    private static void putBack(Path image, ServerProcess member) throws IOException {
+        loseDisk(member);
+        copy(image, member.config().dataDir());
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file).toString()));
+            }
+        }
+    }
+
+    /** The member serves, has this many pairs and the same data as the others. */
+    private void hasAll(ServerProcess member, int pairs) {
+        member.awaitReady();
+        assertEquals(pairs, count(member));
+        cluster.awaitEqualHashes();
+    }
+
+    private static void put(ServerProcess at, int howMany) {
+        for (int i = 0; i < howMany; i++) {
+            Members.put(at, "acked" + i, "value");
+        }
+    }
+
+    private static void loseDisk(ServerProcess member) {
+        Servers.delete(member.config().dataDir());
+    }
+
+    private static void servesNobody(ServerProcess member) {
+        assertFalse(
+                serves(member),
+                () -> member.config().name() + " serves:\n" + member.log().tail(20));
+    }
+
+    private static boolean serves(ServerProcess member) {
+        try (EtcdClient client = EtcdClient.connect(member.endpoint(), Duration.ofSeconds(1))) {
+            client.put("served", "by " + member.config().name());
+            return true;
+        } catch (StatusRuntimeException refused) {
+            return false;
+        }
+    }
+
+    private static long count(ServerProcess member) {
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(EtcdClient.bytes("acked"))
+                .setRangeEnd(EtcdClient.bytes("ackee"))
+                .setCountOnly(true)
+                .build();
+        try (EtcdClient client = EtcdClient.connect(member.endpoint())) {
+            return Await.answer("count", TIMEOUT, () -> client.call(KVGrpc.getRangeMethod(), all))
+                    .getCount();
+        }
+    }
+}

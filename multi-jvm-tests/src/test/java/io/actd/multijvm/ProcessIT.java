@@ -1,0 +1,213 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.Futures;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The exit codes, log lines and signals that scripts and supervisors rely on (operations.md §1, §5, §9). */
+class ProcessIT {
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    // spec OP-31; prints the time and sets no limit
+    @Test
+    void start_becomesReady() {
+        long begin = System.nanoTime();
+        ServerProcess server = servers.start();
+        long first = System.nanoTime() - begin;
+        server.terminate();
+        begin = System.nanoTime();
+        server.restart();
+        System.out.printf(
+                "exec to ready: %d ms with a new directory, %d ms with an old one%n",
+                first / 1_000_000, (System.nanoTime() - begin) / 1_000_000);
+    }
+
+    // spec OP-30, OP-31, OP-89, MD-7: scripts wait for this line; from then on the member accepts connections
+    @Tag("soak")
+    @Test
+    void readyLine_meansThatClientsAreServed() {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd 3.4 has no such line");
+        ServerProcess server = servers.launch(servers.configure(Target.underTest()));
+        server.log().await("ready to serve client requests", Duration.ofSeconds(60));
+        server.log().await("published local member to cluster through raft", Duration.ofSeconds(60));
+        put(server, "k", "v");
+    }
+
+    // spec OP-62
+    @Test
+    void sigterm_endsWith143_andKeepsData() {
+        ServerProcess server = servers.start();
+        put(server, "k", "v");
+        assertEquals(143, server.terminate());
+        server.restart();
+        assertEquals("v", get(server, "k"));
+    }
+
+    // spec OP-62
+    @Tag("soak")
+    @Test
+    void sigint_endsWith130() {
+        ServerProcess server = servers.start();
+        server.signal("INT");
+        assertEquals(130, server.awaitExit());
+    }
+
+    // spec OP-62: an open watch does not keep a member from stopping
+    @Test
+    void sigterm_withOpenWatch_ends() {
+        ServerProcess server = servers.start();
+        try (EtcdClient client = EtcdClient.connect(server.endpoint());
+                var watch = client.watch()) {
+            watch.createForAll(0);
+            watch.stream().await(0);
+            assertEquals(143, server.terminate());
+            watch.stream().awaitEnd();
+        }
+    }
+
+    // spec OP-83
+    @Test
+    @Tag("soak")
+    void log_isJsonFromTheFirstLineToTheLast() throws Exception {
+        ServerProcess server = servers.start();
+        put(server, "k", "v");
+        server.terminate();
+        server.restart();
+        server.terminate();
+        List<String> lines = server.log().all();
+        assertFalse(lines.isEmpty());
+        for (String line : lines) {
+            JsonNode fields = new ObjectMapper().readTree(line);
+            for (String field : List.of("level", "ts", "caller", "msg")) {
+                assertTrue(fields.has(field), () -> field + " is missing in " + line);
+            }
+            assertNotEquals("error", fields.get("level").asText(), line);
+        }
+    }
+
+    // spec requests.md table
+    @Test
+    void versionAndHelp_endWith0() {
+        Command.Result version = run("--version");
+        assertEquals(0, version.exitCode());
+        List<String> lines = version.out().lines().toList();
+        List<String> names = List.of("etcd Version: 3.", "Git SHA: ", "Go Version: ", "Go OS/Arch: ");
+        for (int i = 0; i < names.size(); i++) {
+            assertTrue(lines.get(i).startsWith(names.get(i)), version.out());
+        }
+        for (String flag : List.of("--help", "-h")) {
+            Command.Result help = run(flag);
+            assertEquals(0, help.exitCode());
+            assertTrue(help.all().contains("--listen-client-urls"), help.all());
+        }
+    }
+
+    // spec requests.md table, OP-5
+    @Test
+    void wrongFlags_endWithTheirCodes() {
+        assertEquals(2, run("--no-such-flag").exitCode());
+        assertEquals(2, run("--heartbeat-interval", "soon").exitCode());
+        assertEquals(1, run("stray").exitCode());
+        assertEquals(
+                1,
+                run("--heartbeat-interval", "100", "--election-timeout", "200").exitCode());
+        assertTrue(run("--no-such-flag").err().contains("no-such-flag"));
+
+        List<String> words = new ArrayList<>(Target.underTest().command());
+        words.addAll(List.of("--name", "x"));
+        Command.Result both = Command.run(words, Map.of("ETCD_NAME", "y"), "");
+        assertEquals(1, both.exitCode());
+        assertTrue(both.all().contains("is shadowed by corresponding command-line flag"), both.all());
+    }
+
+    @Test
+    @Tag("soak")
+    void dataDirInUse_isRefused_andItsOwnerUnharmed() {
+        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd waits for the lock for ever");
+        ServerProcess owner = servers.start();
+        put(owner, "k", "v");
+        ServerConfig config =
+                ServerConfig.onFreePorts(Target.underTest(), owner.config().dataDir());
+        ServerProcess intruder = servers.launch(config);
+
+        assertEquals(1, intruder.awaitExit());
+        assertTrue(
+                intruder.log().tail(20).contains(owner.config().dataDir().toString()),
+                intruder.log().tail(20));
+        put(owner, "k", "w");
+        owner.kill9();
+        owner.restart();
+        assertEquals("w", get(owner, "k"));
+    }
+
+    @Test
+    void portInUse_isRefused_andItsOwnerUnharmed() {
+        ServerProcess owner = servers.start();
+        ServerConfig free = servers.configure(Target.underTest());
+        ServerProcess intruder =
+                servers.launch(free.with(free.dataDir(), owner.config().clientPort(), free.peerPort()));
+
+        assertEquals(1, intruder.awaitExit());
+        assertTrue(
+                intruder.log().find(line -> line.contains("in use")).isPresent(),
+                intruder.log().tail(20));
+        put(owner, "k", "v");
+    }
+
+    // R5 and the bounded-answer rule: a paused process answers correctly once it goes on
+    @Tag("soak")
+    @Test
+    void pausedProcess_goesOnAfterwards() {
+        ServerProcess server = servers.start();
+        put(server, "k", "v");
+        server.pause();
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            var late = client.send(
+                    KVGrpc.getRangeMethod(),
+                    RangeRequest.newBuilder().setKey(EtcdClient.bytes("k")).build());
+            server.resume();
+            assertEquals(1, Futures.getUnchecked(late).getCount());
+        }
+        put(server, "k", "w");
+    }
+
+    private static Command.Result run(String... flags) {
+        List<String> words = new ArrayList<>(Target.underTest().command());
+        words.addAll(List.of(flags));
+        return Command.run(words, Map.of(), "");
+    }
+
+    private static void put(ServerProcess server, String key, String value) {
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            client.put(key, value);
+        }
+    }
+
+    private static String get(ServerProcess server, String key) {
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            return client.get(key).getKvs(0).getValue().toStringUtf8();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.actd.multijvm;
+
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.testkit.Authority;
+import io.actd.testkit.Ports;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Three members with TLS. Each also has one port without TLS, for the test's own questions. */
+final class SecureCluster {
+    private final Servers servers;
+    private final Path directory;
+    private final Authority authority;
+    private final List<Integer> securePorts = new ArrayList<>();
+
+    /** @param directory for certificates */
+    SecureCluster(Servers servers, Path directory) {
+        this.servers = servers;
+        this.directory = directory;
+        this.authority = new Authority(directory, "ca.crt");
+        authority.issue("member", "member", "127.0.0.1");
+    }
+
+    Authority authority() {
+        return authority;
+    }
+
+    static String url(int port) {
+        return "https://127.0.0.1:" + port;
+    }
+
+    /** @param prefix {@code peer-} for connections between members, empty for those of clients */
+    List<String> files(String prefix) {
+        return List.of(
+                "--" + prefix + "cert-file=" + directory.resolve("member.crt"),
+                "--" + prefix + "key-file=" + directory.resolve("member.key"),
+                "--" + prefix + "trusted-ca-file=" + directory.resolve("ca.crt"),
+                "--" + prefix + "client-cert-auth");
+    }
+
+    List<ServerProcess> start(String... more) {
+        var configs = new ArrayList<ServerConfig>();
+        var urls = new ArrayList<String>();
+        for (int i = 1; i <= 3; i++) {
+            var config = servers.configure(Target.underTest());
+            configs.add(config);
+            urls.add("m" + i + "=" + url(config.peerPort()));
+            securePorts.add(Ports.free(1)[0]);
+        }
+        var members = new ArrayList<ServerProcess>();
+        for (int i = 0; i < configs.size(); i++) {
+            var config = configs.get(i);
+            var flags = new ArrayList<>(files("peer-"));
+            flags.addAll(files(""));
+            flags.addAll(List.of(more));
+            flags.add("--listen-peer-urls=" + url(config.peerPort()));
+            flags.add("--initial-advertise-peer-urls=" + url(config.peerPort()));
+            flags.add("--listen-client-urls=http://" + config.endpoint() + "," + url(securePorts.get(i)));
+            members.add(servers.launch(config.in(String.join(",", urls), "m" + (i + 1), flags.toArray(String[]::new))));
+        }
+        members.forEach(ServerProcess::awaitReady);
+        return members;
+    }
+
+    /** The URLs of the members for clients with certificates. */
+    List<String> endpoints() {
+        return securePorts.stream().map(SecureCluster::url).toList();
+    }
+
+    /** A client that authenticates with the certificate of this name. */
+    ClientBuilder jetcd(String certificate) throws Exception {
+        return Client.builder().endpoints(endpoints().toArray(String[]::new)).sslContext(tls -> tls.trustManager(
+                        directory.resolve("ca.crt").toFile())
+                .keyManager(
+                        directory.resolve(certificate + ".crt").toFile(),
+                        directory.resolve(certificate + ".key").toFile()));
+    }
+}

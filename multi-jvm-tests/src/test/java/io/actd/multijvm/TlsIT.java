@@ -1,0 +1,121 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.server.Target;
+import io.actd.testkit.Authority;
+import io.actd.testkit.Etcd;
+import io.actd.testkit.Ports;
+import io.etcd.jetcd.ByteSequence;
+import io.grpc.Status;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** TLS between members and with real clients (spec OP-110 to OP-117). */
+class TlsIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    private Path directory;
+    private SecureCluster cluster;
+
+    @BeforeEach
+    void certificates() {
+        directory = servers.newDirectory();
+        cluster = new SecureCluster(servers, directory);
+        cluster.authority().issue("alice", "alice");
+    }
+
+    private static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void clusterWithTls_servesJetcd_andGoesOnWithARenewedCertificate() throws Exception {
+        var members = cluster.start();
+        put(cluster.endpoints(), "a", "1");
+        for (var member : members) member.log().await("established TCP streaming connection", TIMEOUT);
+        cluster.authority().issue("member", "renewed", "127.0.0.1");
+        var restarted = members.get(2);
+        restarted.kill9();
+        // Not to the killed member: the error of a request on its broken connection depends on timing.
+        put(cluster.endpoints().subList(0, 2), "a", "2");
+        assertEquals("2", Members.get(restarted.restart(), "a"));
+    }
+
+    /** Puts with jetcd over TLS, as soon as the cluster has a leader. */
+    private void put(List<String> endpoints, String key, String value) throws Exception {
+        try (var client = cluster.jetcd("alice")
+                .endpoints(endpoints.toArray(String[]::new))
+                .build()) {
+            Await.answer(key + " is put", TIMEOUT, () -> {
+                try {
+                    return client.getKVClient()
+                            .put(bytes(key), bytes(value))
+                            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                            .join();
+                } catch (CompletionException e) {
+                    throw Status.fromThrowable(e).asRuntimeException();
+                }
+            });
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void etcdctl_needsACertificateOfTheAuthority() {
+        var config = servers.configure(Target.underTest());
+        int port = Ports.free(1)[0];
+        var server = config;
+        for (var flag : cluster.files("")) server = server.with(flag);
+        servers.launch(server.with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
+                .awaitReady();
+        new Authority(directory, "other-ca.crt").issue("stranger", "alice");
+        assertEquals("OK\n", etcdctl(port, "alice").out());
+        assertNotEquals(0, etcdctl(port, "stranger").exitCode());
+    }
+
+    private Command.Result etcdctl(int port, String certificate) {
+        return Command.run(
+                List.of(
+                        Etcd.program("etcdctl"),
+                        "--endpoints=" + SecureCluster.url(port),
+                        "--cacert=" + directory.resolve("ca.crt"),
+                        "--cert=" + directory.resolve(certificate + ".crt"),
+                        "--key=" + directory.resolve(certificate + ".key"),
+                        "put",
+                        "a",
+                        "b"),
+                Map.of(),
+                "");
+    }
+
+    @Test
+    @Tag("soak")
+    void autoTls_encryptsWithoutFiles() {
+        var config = servers.configure(Target.underTest());
+        int port = Ports.free(1)[0];
+        servers.launch(config.with("--auto-tls")
+                        .with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
+                .awaitReady();
+        var health = Command.run(List.of("curl", "-sk", SecureCluster.url(port) + "/health"), Map.of(), "");
+        assertTrue(health.out().contains("\"health\":\"true\""), health.all());
+    }
+}

@@ -1,0 +1,51 @@
+package io.actd.multijvm.client;
+
+import io.actd.testkit.Polling;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Waits for a condition by checking it often. If it never holds, the failure names it. */
+public final class Await {
+    private static final Set<Status.Code> NOT_NOW = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+
+    private Await() {}
+
+    /** Returns once the condition holds; throws an {@link AssertionError} naming it after the timeout. */
+    public static void until(String what, Duration timeout, BooleanSupplier condition) {
+        value(what, timeout, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Returns the first value the supplier gives. */
+    public static <T> T value(String what, Duration timeout, Supplier<Optional<T>> value) {
+        return Polling.await(what, timeout, value);
+    }
+
+    /** Like {@link #value}, but asks only ten times a second: for conditions that are expensive to check. */
+    public static <T> T seldom(String what, Duration timeout, Supplier<Optional<T>> value) {
+        return Polling.await(what, timeout, Duration.ofMillis(100), value);
+    }
+
+    /**
+     * Returns the answer of the call. Calls again while the server is unavailable, too busy or too slow, as in an election.
+     * Throws any other error.
+     */
+    public static <T> T answer(String what, Duration timeout, Supplier<T> call) {
+        return seldom(what, timeout, () -> {
+            try {
+                return Optional.of(call.get());
+            } catch (StatusRuntimeException e) {
+                boolean busy =
+                        "etcdserver: too many requests".equals(e.getStatus().getDescription()); // code UNKNOWN
+                if (!busy && !NOT_NOW.contains(e.getStatus().getCode())) {
+                    throw e;
+                }
+                return Optional.empty();
+            }
+        });
+    }
+}

@@ -1,0 +1,115 @@
+package io.actd.multijvm.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A streaming call that reads answers as fast as it can and keeps them all in order. */
+public final class DuplexStream<Q, R> implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final ClientCall<Q, R> call;
+    private final List<R> answers = new ArrayList<>(); // guarded by itself
+    private volatile @Nullable Status end;
+
+    private DuplexStream(ClientCall<Q, R> call) {
+        this.call = call;
+    }
+
+    /** Starts the call. */
+    public static <Q, R> DuplexStream<Q, R> open(Channel channel, MethodDescriptor<Q, R> method) {
+        DuplexStream<Q, R> stream = new DuplexStream<>(channel.newCall(method, CallOptions.DEFAULT));
+        stream.call.start(stream.new Listener(), new Metadata());
+        stream.call.request(1);
+        return stream;
+    }
+
+    /** Sends one message. */
+    public void send(Q request) {
+        call.sendMessage(request);
+    }
+
+    /** Tells the server that nothing more will be sent. */
+    public void halfClose() {
+        call.halfClose();
+    }
+
+    /** All answers so far. */
+    public List<R> answers() {
+        synchronized (answers) {
+            return List.copyOf(answers);
+        }
+    }
+
+    /** The answers received so far, from this index on. */
+    public List<R> answersFrom(int index) {
+        synchronized (answers) {
+            return List.copyOf(answers.subList(index, answers.size()));
+        }
+    }
+
+    /** The number of answers received so far. */
+    public int count() {
+        synchronized (answers) {
+            return answers.size();
+        }
+    }
+
+    /** Waits for answer number {@code index}, counted from 0. */
+    public R await(int index) {
+        return Await.value("answer " + index, TIMEOUT, () -> {
+            synchronized (answers) {
+                if (index < answers.size()) {
+                    return Optional.of(answers.get(index));
+                }
+            }
+            failIfEnded();
+            return Optional.empty();
+        });
+    }
+
+    private void failIfEnded() {
+        Status status = end;
+        if (status != null) {
+            throw new AssertionError("stream ended with " + status);
+        }
+    }
+
+    /** The final status, if the stream has ended. */
+    public Optional<Status> end() {
+        return Optional.ofNullable(end);
+    }
+
+    /** Waits for the end of the stream. */
+    public Status awaitEnd() {
+        return Await.value("end of stream", TIMEOUT, this::end);
+    }
+
+    @Override
+    public void close() {
+        call.cancel("test is done with it", null);
+    }
+
+    private final class Listener extends ClientCall.Listener<R> {
+        @Override
+        public void onMessage(R message) {
+            synchronized (answers) {
+                answers.add(message);
+            }
+            call.request(1);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            end = status;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.actd.multijvm.client;
+
+import io.actd.testkit.check.KeyRange;
+import io.actd.protocol.api.WatchCancelRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import io.grpc.Channel;
+import java.util.List;
+
+/** A Watch stream with a method for each request. */
+public final class WatchStream implements AutoCloseable {
+    private final DuplexStream<WatchRequest, WatchResponse> stream;
+
+    private WatchStream(DuplexStream<WatchRequest, WatchResponse> stream) {
+        this.stream = stream;
+    }
+
+    static WatchStream open(Channel channel) {
+        return new WatchStream(DuplexStream.open(channel, WatchGrpc.getWatchMethod()));
+    }
+
+    /** The underlying stream. */
+    public DuplexStream<WatchRequest, WatchResponse> stream() {
+        return stream;
+    }
+
+    /** Asks for a watch. */
+    public void create(WatchCreateRequest request) {
+        stream.send(WatchRequest.newBuilder().setCreateRequest(request).build());
+    }
+
+    /** Watches all keys from a revision, 0 for now. */
+    public void createForAll(long startRevision) {
+        create(WatchCreateRequest.newBuilder()
+                .setRangeEnd(KeyRange.ZERO)
+                .setStartRevision(startRevision)
+                .build());
+    }
+
+    /** Asks for the end of a watch. */
+    public void cancel(long watchId) {
+        stream.send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watchId))
+                .build());
+    }
+
+    /** All events so far of one watch, in order. */
+    public List<Event> events(long watchId) {
+        return stream.answers().stream()
+                .filter(answer -> answer.getWatchId() == watchId)
+                .flatMap(answer -> answer.getEventsList().stream())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}

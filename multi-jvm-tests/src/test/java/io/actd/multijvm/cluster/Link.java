@@ -1,0 +1,71 @@
+package io.actd.multijvm.cluster;
+
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * One direction between two members, which is open or cut.
+ *
+ * <p>A cut link holds data back, as when a network loses every packet and TCP sends them again. The data arrives once the
+ * link is healed. A sender that goes on sending blocks when its buffers are full.
+ */
+final class Link {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition opened = lock.newCondition();
+    private boolean cut; // guarded by lock
+    private boolean heldBack; // guarded by lock; since the cut
+
+    void cut() {
+        lock.lock();
+        try {
+            if (!cut) {
+                cut = true;
+                heldBack = false;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void heal() {
+        lock.lock();
+        try {
+            cut = false;
+            opened.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean isCut() {
+        lock.lock();
+        try {
+            return cut;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the link has held back data since it was cut. */
+    boolean hasHeldBack() {
+        lock.lock();
+        try {
+            return heldBack;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns once bytes may pass. */
+    void pass() throws InterruptedException {
+        lock.lock();
+        try {
+            while (cut) {
+                heldBack = true;
+                opened.await();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

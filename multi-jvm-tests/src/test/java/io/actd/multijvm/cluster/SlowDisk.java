@@ -1,0 +1,45 @@
+package io.actd.multijvm.cluster;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.persistence.testkit.FailpointSchedule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * Makes the syncs of a member's log slow while a file exists, by a failpoint of actd.
+ *
+ * @param mark the file
+ */
+record SlowDisk(Path mark) {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final double LONG_SYNC_SECONDS = 0.5;
+    private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
+
+    /** The environment variables with which the process can have syncs of this length. */
+    Map<String, String> environment(Duration sync) {
+        return FailpointSchedule.environment("wal-in-sync=sleep(" + sync.toMillis() + ")@" + mark);
+    }
+
+    /** Makes syncs slow, and returns once a sync has taken long. */
+    void begin(ServerProcess process) {
+        Metrics before = Metrics.await(process, PATIENCE);
+        try {
+            Files.createFile(mark);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Await.seldom(process.config().name() + " feels its slow disk", PATIENCE, () -> Metrics.of(process)
+                .meanSince(before, SYNCS)
+                .filter(seconds -> seconds > LONG_SYNC_SECONDS));
+    }
+
+    void end() {
+        Servers.delete(mark);
+    }
+}

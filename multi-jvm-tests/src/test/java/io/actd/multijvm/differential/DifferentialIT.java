@@ -1,0 +1,28 @@
+package io.actd.multijvm.differential;
+
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** etcd and actd give the same answers. For a long run use {@code multi-jvm-tests/differential}. */
+class DifferentialIT {
+    private static final int STEPS = Integer.getInteger("differential.steps", 2_200);
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
+    void sameRequests_haveSameAnswers(long seed) {
+        compare(seed);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 4, 5})
+    void moreRequests_haveSameAnswers(long seed) {
+        compare(seed);
+    }
+
+    private static void compare(long seed) {
+        DifferentialRun.freshServers(seed, STEPS).difference().ifPresent(Assertions::fail);
+    }
+}

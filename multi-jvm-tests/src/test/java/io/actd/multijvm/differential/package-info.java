@@ -1,0 +1,5 @@
+/** Sends the same random requests to etcd and actd and compares every answer. */
+@NullMarked
+package io.actd.multijvm.differential;
+
+import org.jspecify.annotations.NullMarked;

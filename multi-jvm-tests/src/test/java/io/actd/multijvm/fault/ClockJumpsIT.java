@@ -1,0 +1,44 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.load.Load;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Order(Integer.MAX_VALUE) // needs processes of its own
+@Tag("soak")
+@Isolated
+class ClockJumpsIT {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final int STROBES = 6;
+
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // track record L2: leases and elections use only the monotonic clock
+    @Test
+    void leadersWallClockJumpsAnHour_forthAndBack_andToAndFro_andItLeadsOn() {
+        Load load = cluster.withClockOfItsOwn("m1").start(3).load();
+        load.leasesMayEndLaterBy(
+                Duration.ofSeconds(1)); // libfaketime slows m1 down; a wrong use of its clock would cost an hour
+        Member jumpy = cluster.members().get(0);
+        assertTrue(cluster.leadsOn(jumpy, () -> {
+            for (Duration off : List.of(HOUR, HOUR.negated())) {
+                jumpy.clockJump(off);
+                load.goOn(Duration.ofSeconds(3)).awaitWrites(100);
+            }
+            for (int i = 0; i < STROBES; i++) { // once a second, as often as libfaketime reads its file
+                jumpy.clockJump(i % 2 == 0 ? HOUR : Duration.ZERO);
+            }
+            load.awaitWrites(100);
+        }));
+    }
+}

@@ -1,0 +1,38 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Holding;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Order(Integer.MAX_VALUE) // needs processes of its own
+@Tag("soak")
+@Isolated
+class DiskFullIT {
+    /** MiB: less than the 56 that LevelDB keeps free and the 50 of the flood together. */
+    private static final int SOON_FULL = 90;
+
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    @Test
+    void fullDiskOfAFollowersStore_endsItWithTheReason_andDisturbsNobodyElse() {
+        Load load = cluster.onDisksOf(768, Holding.STORE)
+                .start(3, "--disk-reserve-bytes=0")
+                .load();
+        Member full = cluster.followers().get(0);
+        cluster.fillDisk(full, SOON_FULL);
+        load.flood(60, 400, 128 << 10);
+        full.endsForWantOfSpace();
+        full.refusesItsDisk();
+        load.awaitWrites(300);
+        cluster.freeDisk(full);
+        full.restart();
+        load.awaitWrites(200);
+    }
+}

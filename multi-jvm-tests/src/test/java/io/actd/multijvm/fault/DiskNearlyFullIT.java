@@ -1,0 +1,52 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Holding;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.TimeBound;
+import io.actd.multijvm.load.Load;
+import io.actd.multijvm.load.SpaceUser;
+import java.time.Duration;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Order(Integer.MAX_VALUE) // needs processes of its own
+@Tag("soak")
+@Isolated
+class DiskNearlyFullIT {
+    /** Less than the reserve, but more than LevelDB needs. */
+    private static final int NEARLY_FULL = 200;
+
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // track record D20; spec MT-7: writes must succeed again five seconds after there is space
+    @ParameterizedTest
+    @EnumSource
+    void nearlyFullDiskOfAFollower_stopsAllWrites_untilThereIsSpaceAndTheAlarmIsDisarmed(Holding what) {
+        Load load = cluster.onDisksOf(768, what).start(3).load();
+        TimeBound bound = TimeBound.writesAreBackWithin(Duration.ofSeconds(5));
+        for (int i = 0; i < Cluster.times(1) || bound.wantsMoreThan(i); i++) {
+            Member full = cluster.followers().get(i % 2);
+            cluster.fillDisk(full, NEARLY_FULL);
+            cluster.awaitNoSpaceAlarm(full);
+            for (Member member : cluster.members()) {
+                try (SpaceUser client = new SpaceUser(member)) {
+                    client.isRefusedSpace();
+                    client.canRead();
+                }
+            }
+            cluster.freeDisk(full);
+            long freed = System.nanoTime();
+            cluster.disarm(full);
+            load.awaitWrites(1);
+            bound.took(Duration.ofNanos(System.nanoTime() - freed));
+            load.awaitWrites(200);
+        }
+        bound.check();
+    }
+}

@@ -1,0 +1,58 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.TimeBound;
+import io.actd.multijvm.load.Load;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class DiskSlowIT {
+    private static final Duration SYNC = Duration.ofSeconds(2);
+    private static final Duration SAMPLE = Duration.ofSeconds(Cluster.times(6));
+    private static final int TRIES = 3;
+
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // Until the leader hands over, only its own syncs and grants of leases are slow: it applies a grant after its own
+    // sync,
+    // which begins after the previous sync.
+    @Test
+    void leaderWhoseSyncsTakeTwoSeconds_handsOver_holdsUpNobodyElse_andNoLeaseIsLost() {
+        Load load = cluster.start(3).load();
+        Member slow = cluster.followers().get(0);
+        slow.restartOnDiskThatMayBeSlow(SYNC);
+        load.leasesMayEndLaterBy(SYNC.multipliedBy(2));
+        TimeBound bound = TimeBound.leadershipMovesWithin(Duration.ofSeconds(3));
+        double best = 0;
+        for (int i = 0;
+                i < TRIES && (best < 0.25 || bound.wantsMoreThan(i));
+                i++) { // other work on this machine may also slow down a sample
+            best = Math.max(best, whileSlow(load, slow, bound));
+        }
+        // Clients that waited for a slow sync at each write would be a hundred times slower.
+        assertTrue(best >= 0.25, "writes a second at best " + best + " of those before");
+        bound.check();
+    }
+
+    private double whileSlow(Load load, Member slow, TimeBound bound) {
+        cluster.moveLeader(slow);
+        double usual = load.writesPerSecond("DiskSlowIT, before", SAMPLE);
+        long begin = System.nanoTime();
+        slow.slowDisk();
+        double slowly = load.writesPerSecond("DiskSlowIT, slow", SAMPLE);
+        cluster.awaitOtherLeader(slow);
+        bound.took(load.untilAnotherLed(begin));
+        slow.fastDisk();
+        load.awaitWrites(200);
+        return slowly / usual;
+    }
+}

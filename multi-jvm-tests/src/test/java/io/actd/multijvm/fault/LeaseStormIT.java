@@ -1,0 +1,28 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+@Tag("soak")
+class LeaseStormIT {
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // track record L2, L6, L8, L9
+    @Test
+    void hundredsOfLeases_overAChangeOfLeader_endInTime() {
+        Load load = cluster.start(3).load().leaseStorm(Cluster.times(100));
+        load.awaitWrites(300);
+        Member killed = cluster.leader();
+        killed.kill();
+        load.awaitWrites(100);
+        killed.restart();
+        load.awaitLeasesEnded(Cluster.times(300));
+    }
+}

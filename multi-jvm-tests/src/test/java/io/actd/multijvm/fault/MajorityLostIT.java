@@ -1,0 +1,32 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.load.Load;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class MajorityLostIT {
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // spec LM-1: nothing is acknowledged without a majority
+    @Test
+    void twoOfThreeKilled_nothingIsWritten_untilTheyReturn() {
+        Load load = cluster.start(3).load();
+        for (int i = 0; i < Cluster.times(1); i++) {
+            Member survivor = cluster.followers().get(0);
+            cluster.members().stream().filter(member -> member != survivor).forEach(Member::kill);
+            assertTrue(load.standsStill(Duration.ofSeconds(3)));
+            cluster.restartAll();
+            load.awaitWrites(200);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.load.Load;
+import io.actd.multijvm.load.Pace;
+import java.time.Duration;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Order(Integer.MAX_VALUE) // needs processes of its own
+@Tag("soak")
+@Isolated
+class OverloadIT {
+    private static final Duration OVERLOAD = Duration.ofSeconds(2);
+    private static final int TIMES_THE_PEAK = 10;
+    /** The wanted ratio of the pace after an overload to the usual pace. Ends the rounds early. */
+    private static final double GOODPUT = 0.8;
+    /** The least ratio of the pace after an overload to the usual pace, even on a busy machine. */
+    private static final double LEAST_AFTER = 0.5;
+
+    private static final int VALUE_BYTES = 100;
+    private static final int ROUNDS = 3;
+
+    @RegisterExtension
+    final Cluster cluster = new Cluster();
+
+    // The pace during the overload is only printed, because the sender takes processor time from the members.
+    @Test
+    void tenTimesWhatItBears_allThatIsAnsweredIsRight_andItRecovers() {
+        Load load = cluster.alone().start(3).load();
+        load.leasesMayEndLaterBy(OVERLOAD);
+        load.flood(300, 5_000, VALUE_BYTES);
+        double meanwhile = 0;
+        double after = 0;
+        for (int i = 0; i < ROUNDS && after < GOODPUT; i++) {
+            Pace usual = load.flood(300, 10_000, VALUE_BYTES);
+            Pace peak = usual.faster(load.flood(3_000, 30_000, VALUE_BYTES));
+            Pace over = load.pour(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
+            assertTrue(over.answered() < over.sent(), "no overload: " + over);
+            Pace recovered = load.flood(300, 10_000, VALUE_BYTES);
+            System.out.printf("peak %s; overload: %s; after it %s%n", peak, over, recovered);
+            meanwhile = Math.max(meanwhile, over.of(peak));
+            after = Math.max(after, recovered.of(usual));
+        }
+        System.out.printf("goodput under overload %.2f of the peak, after it %.2f of the usual%n", meanwhile, after);
+        assertTrue(after >= LEAST_AFTER);
+    }
+}

@@ -1,0 +1,120 @@
+package io.actd.multijvm.measure;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.report.Counts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/**
+ * Kills the leader of a cluster of three again and again, then moves leadership; prints how long writes were interrupted.
+ */
+@Command(
+        name = "multi-jvm-tests/failover",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how long writes are interrupted when the leader is killed, and when leadership is transferred.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class FailoverRun implements Runnable {
+    private static final Duration KILL_PERIOD = Duration.ofMillis(10);
+    private static final Duration TRANSFER_PERIOD = Duration.ofMillis(3);
+    private static final Duration AFTER_TRANSFER = Duration.ofMillis(500);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final int STEADY = 50;
+    private static final int WARM = 1_000;
+    /** The wanted p99. After a longer pause the last log lines of all members are printed. */
+    private static final double LONGEST_MILLIS = 2_000;
+
+    private static final double LONGEST_TRANSFER_MILLIS = 150;
+    private static final int LAST_LINES = 20;
+
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            description = "times that the leader is killed (default: ${DEFAULT-VALUE})")
+    private int kills = 20;
+
+    @Option(
+            names = "--transfers",
+            paramLabel = "N",
+            description = "transfers of leadership (default: ${DEFAULT-VALUE})")
+    private int transfers = 20;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
+    private FailoverRun() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new FailoverRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
+            Figures pauses = kill(cluster, kills);
+            System.out.println("SIGKILL of the leader to the first acknowledged put: " + pauses);
+            Counts.add("killed", kills);
+            System.out.println(
+                    "longest time without an acknowledgement in a transfer: " + transfer(cluster, transfers));
+        }
+    }
+
+    private static Figures kill(Cluster cluster, int kills) {
+        List<Long> nanos = new ArrayList<>();
+        for (int i = 0; i < kills; i++) {
+            Member leader = cluster.leader();
+            try (Probe probe = Probe.start(cluster.followers(), KILL_PERIOD)) {
+                probe.awaitMore(STEADY);
+                long killed = System.nanoTime();
+                leader.kill();
+                long gone = System.nanoTime(); // the old leader may have answered until now
+                nanos.add(gone - killed + probe.awaitFirstSentSince(gone));
+            }
+            System.out.printf("kill %d of %s: %d ms%n", i + 1, leader, nanos.get(i) / 1_000_000);
+            explain(cluster, nanos.get(i), LONGEST_MILLIS);
+            leader.restart();
+            awaitLevel(leader);
+        }
+        return Figures.ofNanos(nanos);
+    }
+
+    private static Figures transfer(Cluster cluster, int transfers) {
+        List<Long> nanos = new ArrayList<>();
+        for (int i = 0; i < transfers; i++) {
+            Member to = cluster.followers().get(i % 2);
+            try (Probe probe = Probe.start(cluster.members(), TRANSFER_PERIOD)) {
+                probe.awaitMore(WARM); // the member killed last may have only just started
+                long begin = System.nanoTime();
+                cluster.moveLeader(to);
+                long end = System.nanoTime() + AFTER_TRANSFER.toNanos();
+                Await.until("transfer is over", PATIENCE, () -> System.nanoTime() > end);
+                nanos.add(probe.longestGap(begin, end));
+            }
+            System.out.printf("transfer %d to %s: %.1f ms%n", i + 1, to, nanos.get(i) / 1e6);
+            explain(cluster, nanos.get(i), LONGEST_TRANSFER_MILLIS);
+        }
+        return Figures.ofNanos(nanos);
+    }
+
+    /** Prints the last log lines of the members after a pause that was too long. */
+    private static void explain(Cluster cluster, long nanos, double longestMillis) {
+        if (nanos > longestMillis * 1e6) {
+            cluster.members().forEach(member -> System.out.println(member + ":\n" + member.told(LAST_LINES)));
+        }
+    }
+
+    /** Waits until the member answers a linearizable read, so that all three members are up at the next kill. */
+    private static void awaitLevel(Member member) {
+        Await.seldom(member + " is level", PATIENCE, () -> member.read("probe"));
+    }
+}

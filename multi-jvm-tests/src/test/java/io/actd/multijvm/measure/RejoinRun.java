@@ -1,0 +1,149 @@
+package io.actd.multijvm.measure;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.load.Flood;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/**
+ * Measures how long a member needs to catch up: a follower that was down during many writes, and a new learner without data.
+ * Also prints the latencies of puts at the leader before and during that time.
+ */
+@Command(
+        name = "multi-jvm-tests/rejoin",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how long a follower that missed entries, and a new member, need to catch up.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class RejoinRun implements Runnable {
+    private static final Duration PERIOD = Duration.ofMillis(5);
+    private static final Duration BEFORE = Duration.ofSeconds(45); // the transfer of 1 GiB takes about as long
+    private static final int SETTLED = 6_000;
+    /** Least number of puts for a meaningful p99. */
+    private static final int ENOUGH = 1_000;
+
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final int ENTRY_BYTES = 100;
+    private static final int VALUE_BYTES = 16 << 10;
+    private static final String QUOTA = "--quota-backend-bytes=8000000000";
+
+    @Option(
+            names = "--entries",
+            paramLabel = "N",
+            description = "entries that the follower misses; 0 skips this part (default: ${DEFAULT-VALUE})")
+    private int entries = 100_000;
+
+    @Option(
+            names = "--mebibytes",
+            paramLabel = "N",
+            description =
+                    "size of the store that the new member receives; 0 skips this part (default: ${DEFAULT-VALUE})")
+    private int mebibytes = 1024;
+
+    @Option(
+            names = "--nice",
+            paramLabel = "N",
+            description =
+                    "niceness of the new member; with 19 the latencies show the cost of the transfer alone (default: ${DEFAULT-VALUE})")
+    private int niceness;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
+    private RejoinRun() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new RejoinRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        memberFlags.add(QUOTA);
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
+            if (entries > 0) {
+                Member follower = cluster.followers().get(0);
+                follower.kill();
+                Flood.fill(cluster.leader(), entries, ENTRY_BYTES);
+                measure("follower that missed " + entries + " entries", Duration.ofSeconds(10), cluster, () -> {
+                    follower.launch();
+                    return follower;
+                });
+            }
+            if (mebibytes > 0) {
+                Flood.fill(cluster.leader(), (int) (((long) mebibytes << 20) / VALUE_BYTES), VALUE_BYTES);
+                measure(
+                        "new member of a store of " + mebibytes + " MiB",
+                        Duration.ofSeconds(60),
+                        cluster,
+                        () -> cluster.addLearner("nice", "-n", Integer.toString(niceness)));
+            }
+        }
+    }
+
+    private static void measure(String what, Duration limit, Cluster cluster, Supplier<Member> begin) {
+        Member leader = cluster.leader();
+        try (Probe probe = Probe.start(List.of(leader), PERIOD)) {
+            probe.awaitMore(SETTLED); // the store may still be compacting the earlier writes
+            long quiet = System.nanoTime();
+            Await.until("quiet seconds", PATIENCE, () -> System.nanoTime() > quiet + BEFORE.toNanos());
+            leader.put("marker", what);
+            long start = System.nanoTime();
+            Member member = begin.get();
+            Transfer transfer = new Transfer(member);
+            Await.seldom(member + " is level", PATIENCE, () -> {
+                transfer.look();
+                if (transfer.isUnderWay()) return Optional.empty(); // more requests would disturb the measurement
+                return member.holds("marker", what) ? Optional.of(true) : Optional.empty();
+            });
+            long level = System.nanoTime();
+            System.out.printf(Locale.ROOT, "%s: level after %.1f s%n", what, (level - start) / 1e9);
+            Figures before = probe.latencies(quiet, start);
+            Figures sending = probe.latencies(transfer.begun, transfer.ended);
+            System.out.println("  put at the leader before: " + before);
+            System.out.println("    while the member starts: " + probe.latencies(start, transfer.begun));
+            System.out.println("    while it is sent the store: " + sending);
+            System.out.println("    until it is level: " + probe.latencies(transfer.ended, level));
+            boolean slower = sending.millis().size() >= ENOUGH && sending.at(0.99) > 2 * before.at(0.99);
+            boolean late = level - start > limit.toNanos();
+            System.out.println(slower || late ? "  not as wanted" : "  as wanted");
+        }
+    }
+
+    /** The begin and the end of the store's transfer to a member, by its log. actd and etcd log the same words. */
+    private static final class Transfer {
+        private final Member member;
+        private long begun = Long.MAX_VALUE;
+        private long ended = Long.MAX_VALUE;
+
+        Transfer(Member member) {
+            this.member = member;
+        }
+
+        boolean isUnderWay() {
+            return begun < Long.MAX_VALUE && ended == Long.MAX_VALUE;
+        }
+
+        void look() {
+            String told = member.told(Integer.MAX_VALUE);
+            if (told.contains("receiving")) {
+                begun = Math.min(begun, System.nanoTime());
+            }
+            if (told.contains("received")) {
+                ended = Math.min(ended, System.nanoTime());
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.actd.multijvm.measure;
+
+import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.load.Flood;
+import io.actd.multijvm.load.WatcherCrowd;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Unmatched;
+
+/**
+ * Measures how many watchers that stop reading slow down puts and the other watchers of a cluster of three.
+ */
+@Command(
+        name = "multi-jvm-tests/watchers",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measures how watchers that stop reading slow down puts and the other watchers.",
+            "All other arguments are flags for the members. TARGET=etcd in the environment measures etcd."
+        })
+public final class WatchersRun implements Runnable {
+    private static final Duration USUAL = Duration.ofSeconds(30);
+    private static final int FLOODS = 5;
+    private static final int PUTS = 10_000;
+    private static final int VALUE_BYTES = 100;
+    private static final double LONGEST_LAG_MILLIS = 100;
+    private static final double LEAST_PACE = 0.9;
+
+    @Option(names = "--watchers", paramLabel = "N", description = "all watchers (default: ${DEFAULT-VALUE})")
+    private int watchers = 10_000;
+
+    @Option(
+            names = "--stopping",
+            paramLabel = "N",
+            description = "watchers that stop reading (default: ${DEFAULT-VALUE})")
+    private int stopping = 1_000;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "how long they do not read (default: ${DEFAULT-VALUE})")
+    private int seconds = 120;
+
+    @Unmatched
+    private List<String> memberFlags = new ArrayList<>();
+
+    private WatchersRun() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new WatchersRun()).execute(args));
+    }
+
+    @Override
+    public void run() {
+        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new));
+                WatcherCrowd crowd = new WatcherCrowd(cluster.members(), watchers, stopping)) {
+            flood(cluster); // warms up the JVMs
+            flood(cluster);
+            crowd.putFor(USUAL);
+            System.out.println("everybody reads: " + Figures.ofNanos(crowd.takeLags()));
+            double usual = flood(cluster);
+            crowd.stopReading();
+            crowd.putFor(Duration.ofSeconds(seconds));
+            Figures lags = Figures.ofNanos(crowd.takeLags());
+            System.out.println(stopping + " do not: " + lags);
+            double meanwhile = flood(cluster);
+            System.out.printf(
+                    Locale.ROOT,
+                    "puts a second before %.0f, meanwhile %.0f: %.2f%n",
+                    usual,
+                    meanwhile,
+                    meanwhile / usual);
+            long begun = System.nanoTime();
+            crowd.readOn();
+            System.out.printf(Locale.ROOT, "all had seen all after %.1f s%n", (System.nanoTime() - begun) / 1e9);
+            crowd.problems().stream().limit(10).forEach(System.out::println);
+            boolean asWanted = crowd.problems().isEmpty()
+                    && lags.at(0.99) <= LONGEST_LAG_MILLIS
+                    && meanwhile / usual >= LEAST_PACE;
+            System.out.println(asWanted ? "as wanted" : "not as wanted");
+        }
+    }
+
+    /** Puts keys without watchers in several series; returns the median of the puts a second. */
+    private static double flood(Cluster cluster) {
+        double[] paces = new double[FLOODS];
+        for (int i = 0; i < FLOODS; i++) {
+            long begun = System.nanoTime();
+            Flood.fill(cluster.leader(), PUTS, VALUE_BYTES);
+            paces[i] = PUTS * 1e9 / (System.nanoTime() - begun);
+        }
+        Arrays.sort(paces);
+        return paces[FLOODS / 2];
+    }
+}

@@ -1,5 +1,0 @@
-/** The training run from which members get their AOT cache; no part of a running member. */
-@NullMarked
-package io.actd.node.rehearsal;
-
-import org.jspecify.annotations.NullMarked;

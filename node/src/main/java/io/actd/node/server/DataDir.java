@@ -1,0 +1,160 @@
+package io.actd.node.server;
+
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.identity.Marker;
+import io.actd.node.config.InitialCluster;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.ConfigException;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalDamaged;
+import io.actd.persistence.wal.WalFailed;
+import io.actd.persistence.wal.WalMetadata;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory before anything in it is opened (spec OP-23, OP-32). */
+final class DataDir {
+    private static final Logger log = LoggerFactory.getLogger(DataDir.class);
+    /** Ends the name under which the files of a replaced disk are kept, beside those in use. */
+    private static final String REPLACED = ".replaced";
+
+    private static final List<String> KNOWN = List.of("member", "member" + REPLACED, "fixtures", "lost+found");
+
+    /** The real paths of the data directories that members of this process use. */
+    private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
+
+    private DataDir() {}
+
+    /**
+     * Reserves an existing directory for one member of this process, until its lifetime is closed. File locks cannot do that: a
+     * second member that only opens and closes a file would release the process's lock on it (POSIX {@code fcntl}).
+     */
+    static void claim(Path dataDir, Lifetime lifetime) throws StartException {
+        try {
+            var real = dataDir.toRealPath();
+            if (!CLAIMED.add(real)) {
+                throw new StartException(
+                        "data directory \"" + dataDir + "\" is locked by another member in this process");
+            }
+            lifetime.onClose(() -> CLAIMED.remove(real));
+        } catch (IOException e) {
+            throw new StartException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
+        }
+    }
+
+    /** Creates it with mode 0700 if missing; warns of wider permissions and unknown names. */
+    static void prepare(Path dataDir) throws StartException {
+        try {
+            if (Files.isDirectory(dataDir)) {
+                inspect(dataDir);
+            } else {
+                Files.createDirectories(
+                        dataDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
+        }
+        if (!Files.isWritable(dataDir)) {
+            throw new StartException("cannot access data directory \"" + dataDir + "\": permission denied");
+        }
+    }
+
+    private static String reason(IOException failure) {
+        return switch (failure) {
+            case FileAlreadyExistsException e -> "not a directory";
+            case AccessDeniedException e -> "permission denied";
+            case FileSystemException e when e.getReason() != null -> e.getReason();
+            default -> failure.toString();
+        };
+    }
+
+    private static void inspect(Path dataDir) throws StartException, IOException {
+        if (Files.isDirectory(dataDir.resolve("proxy"))) {
+            throw new StartException("data directory \"" + dataDir + "\" holds a \"proxy\" directory: "
+                    + "it belonged to a v2 proxy, which is gone");
+        }
+        if (Files.isRegularFile(dataDir.resolve("member/snap/db"))) {
+            throw new StartException("data directory \"" + dataDir + "\" belongs to etcd: actdutl import \"" + dataDir
+                    + "\" --data-dir NEW makes one for actd");
+        }
+        try (var names = Files.list(dataDir)) {
+            for (var name : names.map(p -> p.getFileName().toString()).sorted().toList()) {
+                if (KNOWN.contains(name)) continue;
+                log.atWarn()
+                        .addKeyValue("filename", name)
+                        .addKeyValue("data-dir", dataDir)
+                        .log("found invalid file under data directory");
+            }
+        }
+        var wider = EnumSet.copyOf(Files.getPosixFilePermissions(dataDir));
+        wider.removeAll(EnumSet.of(
+                PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE));
+        if (!wider.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("data-dir", dataDir)
+                    .addKeyValue("permission", PosixFilePermissions.toString(Files.getPosixFilePermissions(dataDir)))
+                    .addKeyValue("recommended-permission", "rwx------")
+                    .log("check file permission");
+        }
+    }
+
+    /**
+     * Keeps log and store for the operator under another name, and deletes files kept there before. Durable once the next log is.
+     */
+    static void setAside(NodeConfig config) throws StartException {
+        var member = config.dataDir().resolve("member");
+        try {
+            setAside(member);
+            if (!config.walDir().startsWith(member)) setAside(config.walDir());
+        } catch (IOException e) {
+            throw new StartException("cannot set aside the files in " + config.dataDir() + ": " + reason(e), e);
+        }
+    }
+
+    private static void setAside(Path files) throws IOException {
+        var aside = files.resolveSibling(files.getFileName() + REPLACED);
+        if (Files.exists(aside)) {
+            try (var old = Files.walk(aside)) {
+                for (var file : old.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
+            }
+        }
+        if (!Files.exists(files)) return;
+        Files.move(files, aside);
+        log.atWarn()
+                .addKeyValue("kept-in", aside)
+                .log("set aside the files of a disk that was replaced; they may be deleted");
+    }
+
+    /** Refuses flags that contradict a restore. Once the member has served clients, they are ignored as at any restart. */
+    static void checkRestored(Disk disk, NodeConfig config) throws StartException {
+        var restored = Marker.RESTORED.read(disk, config.dataDir());
+        try {
+            if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
+        } catch (ConfigException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The member whose log is there, if there is a log; then this start is a restart (spec OP-32, OP-37). */
+    static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartException {
+        try {
+            return Wal.exists(disk, walDir) ? Optional.of(Wal.owner(disk, walDir)) : Optional.empty();
+        } catch (WalFailed | WalDamaged e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

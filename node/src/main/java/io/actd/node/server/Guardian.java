@@ -1,0 +1,32 @@
+package io.actd.node.server;
+
+import io.actd.actors.member.Member;
+import io.actd.actors.member.MemberConfig;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * The guardian of the actor system. It waits until the identity of this member is known, then becomes the {@link Member}. The
+ * actor system starts before that, because a member that joins needs it to ask the others.
+ */
+final class Guardian {
+    /** Begin to run this member. */
+    record Begin(MemberConfig config) {}
+
+    private Guardian() {}
+
+    /** Takes {@link Begin} once, before and afterwards {@link Member.Stop}. */
+    static Behavior<Object> create(Function<MemberConfig, Behavior<Member.Command>> member) {
+        return Behaviors.receive(Object.class)
+                .onMessage(Begin.class, begin -> member.apply(begin.config()).unsafeCast())
+                .onMessage(Member.Stop.class, Guardian::stop)
+                .build();
+    }
+
+    private static Behavior<Object> stop(Member.Stop stop) {
+        stop.replyTo().tell(Done.getInstance());
+        return Behaviors.stopped();
+    }
+}

@@ -1,0 +1,199 @@
+package io.actd.node.server;
+
+import io.actd.grpc.ApiServer;
+import io.actd.grpc.Traffic;
+import io.actd.grpc.http.HttpPages;
+import io.actd.grpc.limit.ClientLimits;
+import io.actd.grpc.transport.ClientPort;
+import io.actd.grpc.transport.Endpoint;
+import io.actd.persistence.environment.Memory;
+import io.actd.actors.member.MemberApi;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.Url;
+import io.actd.node.metrics.NodeMetrics;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.management.javadsl.PekkoManagement;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The open ports: first those for metrics and health, later those for clients. */
+final class Listeners {
+    private static final Logger log = LoggerFactory.getLogger(Listeners.class);
+    /** Time for clients to finish their calls. A watch never finishes, so waiting longer only delays the end. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    /** The limits of the metrics ports are those of a heap of this size. */
+    private static final long METRICS_HEAP_BYTES = 32 << 20;
+
+    private final ActorSystem<?> system;
+    private final NodeConfig config;
+    private final NodeMetrics metrics;
+    private final Security security;
+    private final List<String> clientUrls = new CopyOnWriteArrayList<>();
+    private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
+    /** Null until there is a member to {@link #show}. */
+    private volatile @Nullable HttpPages pages;
+
+    private volatile boolean clientsOpen;
+    private volatile boolean closing;
+
+    Listeners(ActorSystem<?> system, NodeConfig config, NodeMetrics metrics, Security security) {
+        this.system = system;
+        this.config = config;
+        this.metrics = metrics;
+        this.security = security;
+    }
+
+    /**
+     * Opens the ports for metrics and health, before the member is ready (spec OP-30).
+     *
+     * @param obstacle what {@code /health} answers until there is a member to {@link #show}
+     */
+    void openMetrics(Supplier<String> obstacle) throws StartException {
+        var handler = new MetricsHandler(system, () -> pages, obstacle);
+        var api = Parts.api(config, security);
+        var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
+        // Not the member's memory, so that an overloaded member still answers probes.
+        var memory = Memory.ofHeap(METRICS_HEAP_BYTES);
+        open(config.places().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
+        for (var url : config.places().management()) {
+            var routes = PekkoManagement.get(system).getRoutes();
+            var server = Http.get(system).newServerAt(url.host(), url.portNumber());
+            stopLater(await(url, server.bind(routes)));
+        }
+    }
+
+    void show(MemberApi member) {
+        var api = Parts.api(config, security);
+        pages = new HttpPages(
+                member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null, this::isServing);
+    }
+
+    /** True from the moment the last client port is open until just before the first one closes. */
+    private boolean isServing() {
+        return clientsOpen && !closing;
+    }
+
+    private void stopLater(ServerBinding binding) {
+        stops.add(() -> binding.terminate(GRACE).thenApply(terminated -> Done.getInstance()));
+    }
+
+    /** The result of {@code /readyz}, for Pekko Management's {@code /ready}. */
+    CompletionStage<Boolean> isReady() {
+        var shown = pages;
+        if (shown == null) return CompletableFuture.completedFuture(false);
+        return shown.handle(HttpRequest.GET("/readyz"))
+                .thenApply(page -> page.status().isSuccess());
+    }
+
+    ApiServer prepareClients(MemberApi member) {
+        return new ApiServer(system, member, Parts.api(config, security), metrics.api(), this::isServing);
+    }
+
+    /** Writes lines as etcd does, but only once the ports are open: a script that waits for these lines may connect at once. */
+    void openClients(ApiServer api) throws StartException {
+        var places = config.places();
+        stops.add(() -> {
+            api.stop();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
+        clientUrls.addAll(open(
+                places.clients(),
+                endpoint -> api.bind(endpoint, places.http().isEmpty() ? Traffic.ALL : Traffic.GRPC)));
+        var http = open(places.http(), endpoint -> api.bind(endpoint, Traffic.HTTP));
+        clientsOpen = true;
+        log.info("ready to serve client requests");
+        serving(clientUrls, places.http().isEmpty() ? "grpc+http" : "grpc");
+        serving(http, "http");
+    }
+
+    private interface Binder {
+        ClientPort bind(Endpoint endpoint) throws IOException;
+    }
+
+    /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
+    private List<String> open(List<Url> urls, Binder binder) throws StartException {
+        var byAddress = urls.stream()
+                .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
+        var open = new ArrayList<String>();
+        for (var shared : byAddress.values()) {
+            var port = bind(shared, binder);
+            stops.add(() -> port.stop(GRACE));
+            for (var url : shared)
+                open.add(url.unix() ? url.text() : url.scheme() + "://" + url.authority(port.port()));
+        }
+        return open;
+    }
+
+    private static SocketAddress address(Url url) {
+        return url.unix()
+                ? UnixDomainSocketAddress.of(url.host())
+                : new InetSocketAddress(url.host(), url.portNumber());
+    }
+
+    private ClientPort bind(List<Url> shared, Binder binder) throws StartException {
+        var url = shared.getFirst();
+        boolean plaintext = !shared.stream().allMatch(Url::secure);
+        boolean tls = shared.stream().anyMatch(Url::secure);
+        // Loads the native library now, and not on an event loop.
+        if (tls) security.clients().orElseThrow().clientPort();
+        try {
+            return binder.bind(new Endpoint(
+                    address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
+        } catch (IOException e) {
+            var place = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
+            throw new StartException("listen " + place + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void serving(List<String> urls, String traffic) {
+        for (var url : urls) {
+            log.atInfo()
+                    .addKeyValue("traffic", traffic)
+                    .addKeyValue("address", url.substring(url.indexOf("://") + 3))
+                    .log(
+                            url.startsWith("https:") || url.startsWith("unixs:")
+                                    ? "serving client traffic securely"
+                                    : "serving client traffic insecurely; this is strongly discouraged!");
+        }
+    }
+
+    List<String> clientUrls() {
+        return List.copyOf(clientUrls);
+    }
+
+    private static <T> T await(Url url, CompletionStage<T> bound) throws StartException {
+        try {
+            return bound.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw new StartException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Completed when all are closed and every call has ended. */
+    CompletionStage<Done> close() {
+        closing = true;
+        var stopped = stops.stream().map(s -> s.get().toCompletableFuture()).toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(stopped).handle((nothing, failure) -> Done.getInstance());
+    }
+}

@@ -1,0 +1,51 @@
+package io.actd.node.server;
+
+import io.actd.grpc.http.HttpPages;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.SystemMaterializer;
+import org.jspecify.annotations.Nullable;
+
+/** Serves metrics and health and nothing else (spec operations.md §7.1, metrics URL). */
+final class MetricsHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+    private final ActorSystem<?> system;
+    private final Supplier<@Nullable HttpPages> pages;
+    private final Supplier<String> obstacle;
+
+    /**
+     * @param pages null until there is a member to show
+     * @param obstacle the reason that {@code /health} gives until then
+     */
+    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpPages> pages, Supplier<String> obstacle) {
+        this.system = system;
+        this.pages = pages;
+        this.obstacle = obstacle;
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> apply(HttpRequest request) {
+        boolean served = serves(request.getUri().path());
+        var shown = pages.get();
+        if (served && shown != null) return shown.handle(request);
+        request.discardEntityBytes(SystemMaterializer.get(system).materializer());
+        return CompletableFuture.completedFuture(
+                served
+                        ? HttpPages.starting(obstacle.get())
+                        : HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
+    }
+
+    private static boolean serves(String path) {
+        return path.equals("/metrics")
+                || path.equals("/health")
+                || path.equals("/livez")
+                || path.equals("/readyz")
+                || path.startsWith("/livez/")
+                || path.startsWith("/readyz/");
+    }
+}

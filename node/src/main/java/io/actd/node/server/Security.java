@@ -1,0 +1,131 @@
+package io.actd.node.server;
+
+import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.Tokens;
+import io.actd.actors.member.MemberApi;
+import io.actd.node.config.Logins;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.BadValueException;
+import io.actd.node.flag.Url;
+import io.actd.node.log.AuditFile;
+import io.actd.node.tls.SelfSigned;
+import io.actd.node.tls.TlsContext;
+import io.actd.node.tls.TlsException;
+import io.actd.node.tls.TlsSettings;
+import io.actd.node.tls.TokenKeys;
+import io.actd.protocol.api.Member;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS, logins and the audit log of a running member.
+ *
+ * @param clients for {@code https} client and metrics URLs; empty if there are none
+ * @param peers for {@code https} peer URLs; empty if there are none
+ * @param logins how clients authenticate
+ * @param audit empty if no calls are recorded
+ */
+record Security(
+        Optional<TlsContext> clients, Optional<TlsContext> peers, LoginConfig logins, Optional<AuditFile> audit) {
+    private static final Logger log = LoggerFactory.getLogger(Security.class);
+
+    /** Reads all files, or makes self-signed ones below the data directory, which must be there (spec OP-116). */
+    static Security open(NodeConfig config) throws StartException {
+        var places = config.places();
+        var clientUrls = Stream.of(places.clients(), places.http(), places.metrics())
+                .flatMap(List::stream)
+                .toList();
+        return new Security(
+                open(config, "client", config.security().clients(), clientUrls),
+                open(config, "peer", config.security().peers(), places.peers()),
+                logins(config.logins()),
+                audit(config));
+    }
+
+    /** The context for peers. Without an {@code https} listen URL it is opened now, to dial peers that have such a URL. */
+    TlsContext peersOrOpen(NodeConfig config) throws TlsException {
+        if (peers.isPresent()) return peers.get();
+        var hosts = config.places().peers().stream().map(Url::host).toList();
+        return context(config, "peer", config.security().peers(), hosts);
+    }
+
+    private static Optional<AuditFile> audit(NodeConfig config) throws StartException {
+        if (config.audit().isEmpty()) return Optional.empty();
+        var settings = config.audit().get();
+        try {
+            return Optional.of(new AuditFile(settings));
+        } catch (IOException e) {
+            throw new StartException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static LoginConfig logins(Logins logins) throws StartException {
+        try {
+            var jwt = logins.jwt().orElse(null);
+            Tokens tokens = jwt != null
+                    ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.life())
+                    : logins.simpleTokenLife().<Tokens>map(Tokens.Simple::new).orElse(Tokens.None.INSTANCE);
+            return new LoginConfig(tokens, logins.certificates(), logins.bcryptCost());
+        } catch (TlsException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)
+            throws StartException {
+        var secure = urls.stream()
+                .filter(Url::secure)
+                .map(url -> url.unix() ? "localhost" : url.host())
+                .toList();
+        if (secure.isEmpty()) return Optional.empty();
+        try {
+            return Optional.of(context(config, side, settings, secure));
+        } catch (TlsException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static TlsContext context(NodeConfig config, String side, TlsSettings settings, List<String> hosts)
+            throws TlsException {
+        if (!settings.selfSigned()) return TlsContext.open(settings);
+        var directory = config.dataDir().resolve("fixtures").resolve(side);
+        return TlsContext.open(
+                settings.with(SelfSigned.in(directory, hosts, config.security().selfSignedYears())));
+    }
+
+    /**
+     * The hosts of the members, from the flags and, once it is known, from the membership. Empty, which admits any host, if this
+     * member has bootstrapped its cluster and neither names another member: it may have lost its disk, and only the hosts that it has forgotten can tell it so.
+     *
+     * @param member null before the store is open
+     */
+    static Set<String> memberHosts(NodeConfig config, @Nullable MemberApi member) {
+        if (config.security().anyPeerHost()) return Set.of();
+        var hosts = new HashSet<String>();
+        config.founding().initialCluster().values().forEach(urls -> urls.forEach(url -> hosts.add(url.host())));
+        var members =
+                member == null ? List.<Member>of() : member.state().members().all();
+        boolean bootstrapped =
+                member != null && !member.disk().history().founders().isEmpty();
+        if (bootstrapped
+                && members.size() < 2
+                && config.founding().initialCluster().size() < 2) return Set.of();
+        for (var other : members) {
+            for (var url : other.getPeerURLsList()) {
+                try {
+                    hosts.add(Url.parse(url).host());
+                } catch (BadValueException e) {
+                    log.atWarn().addKeyValue("url", url).log("the membership has a peer URL that can not be read");
+                }
+            }
+        }
+        return hosts;
+    }
+}

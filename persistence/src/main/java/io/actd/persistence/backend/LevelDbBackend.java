@@ -1,0 +1,475 @@
+package io.actd.persistence.backend;
+
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.iq80.leveldb.CompressionType;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
+import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.Options;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.Snapshot;
+import org.iq80.leveldb.WriteOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database of a real member: one LevelDB in a directory, each bucket under a prefix of one byte; or one RocksDB, which descends
+ * from it and is used by the same calls.
+ *
+ * <p>Not compressed: the CPU is worth more than the disk here, and the quota (spec MT-5) should count what clients sent.
+ * Durability rests on every write being synced: LevelDB does not sync the log file it leaves when it starts the next one, so a
+ * synced write covers only those before it in the same file. Writes without sync that came before are first made tables, which
+ * LevelDB syncs.
+ *
+ * <p>LevelDB writes its log and its tables through memory maps without reserving disk space: when the space ends, a signal kills
+ * the process. So before each opening and each write this class checks that there is space for it, and for the compaction that it
+ * may set off.
+ */
+public final class LevelDbBackend implements Backend {
+    private static final int WRITE_BUFFER_BYTES = 4 << 20;
+    private static final long BLOCK_CACHE_BYTES = 32 << 20;
+
+    /** Unsynced rows become a table at this size: the sync of a larger table would block the disk for other processes. */
+    private static final int UNSYNCED_TABLE_BYTES = 2 << 20;
+
+    /**
+     * Space that must be free besides the bytes to write: level 0 as it is when a compaction of it begins (four tables, each a
+     * full write buffer), written once more before the old tables go; as much as it overlaps of level 1 (10 MB); the write buffer
+     * that is made a table meanwhile. The buffers count twice: a store has two databases, which take turns at compacting.
+     */
+    static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
+
+    /** A database up to this size is merged in one step. */
+    private static final long SMALL_BYTES = 4L * WRITE_BUFFER_BYTES;
+
+    private static final byte[] BEFORE_ALL_ROWS = {0};
+    private static final byte[] BEHIND_ALL_ROWS = {(byte) 0xff};
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+    private static final long SIZE_VALID_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private record Size(long bytes, long takenNanos) {}
+
+    private final Library library;
+    private final DB db;
+    private final File directory;
+    private final Clock clock;
+    private final Disk disk;
+    private final Duration closePatience;
+    private final UseGuard guard = new UseGuard();
+    private volatile @Nullable Size lastSize;
+
+    private volatile List<String> syncedLogs = List.of();
+
+    /** Whether rows may have been removed since all tables were merged. */
+    private volatile boolean hasRemovals = true;
+
+    private long tableBytes = UNSYNCED_TABLE_BYTES;
+    /** Bytes that are only in LevelDB's log and not synced. Used only by the thread that writes without sync. */
+    private long unsyncedBytes;
+
+    private LevelDbBackend(Library library, DB db, File directory, Clock clock, Disk disk, Duration closePatience) {
+        this.library = library;
+        this.db = db;
+        this.directory = directory;
+        this.clock = clock;
+        this.disk = disk;
+        this.closePatience = closePatience;
+    }
+
+    /**
+     * Opens or creates; the parent directory must exist. One process at a time.
+     *
+     * <p>LevelDB begins a new manifest and renames {@code CURRENT} to it, and does not sync the directory after that: if the
+     * power failed, an older manifest would count. The name of the first manifest is never synced, so a new store could then not
+     * be opened.
+     *
+     * @param disk asked for the space that is left and to sync the directory, nothing else
+     * @param wanted empty: the library that made the store; for a new store, the best library for this machine
+     */
+    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<Library> wanted) {
+        var maker = Library.of(directory.toFile());
+        var library = wanted.or(() -> maker).orElseGet(Library::ofThisMachine);
+        if (maker.isPresent() && maker.get() != library) {
+            throw new UncheckedIOException(new IOException("the store in " + directory + " was made by " + maker.get()
+                    + ": start with --backend=" + maker.get().name().toLowerCase(Locale.ROOT)));
+        }
+        return open(directory, clock, disk, CLOSE_PATIENCE, library, library::open);
+    }
+
+    /** Opens a store with the library that made it. */
+    public static LevelDbBackend open(Path directory, Clock clock, Disk disk) {
+        return open(directory, clock, disk, Optional.empty());
+    }
+
+    static LevelDbBackend open(
+            Path directory, Clock clock, Disk disk, Duration closePatience, Library library, Opener opener) {
+        var options = new Options()
+                .createIfMissing(true)
+                .writeBufferSize(WRITE_BUFFER_BYTES)
+                .cacheSize(BLOCK_CACHE_BYTES)
+                .compressionType(CompressionType.NONE);
+        try {
+            requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
+            if (library == Library.LEVELDB) LevelDbLogs.check(new SystemDisk(), directory);
+            var db = opener.open(directory.toFile(), options);
+            finishOpening(db, library, disk, directory);
+            return new LevelDbBackend(library, db, directory.toFile(), clock, disk, closePatience);
+        } catch (IOException | DBException e) {
+            throw failed("cannot open " + library + " in " + directory, e);
+        }
+    }
+
+    /** Opens or creates another database with the same library. */
+    LevelDbBackend openAnother(Path other) {
+        try {
+            disk.createDirectories(other);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create " + other + ": " + e.getMessage(), e);
+        }
+        return open(other, clock, disk, Optional.of(library));
+    }
+
+    private static void finishOpening(DB db, Library library, Disk disk, Path directory) throws IOException {
+        try {
+            if (library == Library.LEVELDB)
+                LevelDbIndexes.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
+            disk.syncDirectory(directory);
+        } catch (IOException e) {
+            db.close();
+            throw e;
+        }
+    }
+
+    /** "No space left", as an operating system would say it; it would say it too late. */
+    private static void requireSpace(Disk disk, Path directory, long bytes) throws IOException {
+        long usable = disk.usableBytes(directory.resolveSibling("."));
+        if (usable < bytes) {
+            throw new IOException("No space left on device: the store needs " + bytes + " bytes in " + directory
+                    + ", there are " + usable);
+        }
+    }
+
+    /** For a store that has the disk to itself: LevelDB decides when it makes tables, until a write is synced. */
+    LevelDbBackend alone() {
+        tableBytes = Long.MAX_VALUE;
+        return this;
+    }
+
+    @FunctionalInterface
+    interface Opener {
+        DB open(File directory, Options options) throws IOException;
+    }
+
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        return guarded(() -> db.get(prefixed(bucket, key), new ReadOptions().verifyChecksums(true)));
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return scan(bucket, from, to, new ReadOptions().verifyChecksums(true));
+    }
+
+    private Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to, ReadOptions options) {
+        guard.enter();
+        boolean opened = false;
+        try {
+            var iterator = db.iterator(options);
+            iterator.seek(prefixed(bucket, from));
+            var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : prefixed(bucket, to);
+            var cursor = new PrefixCursor(iterator, bucket.number(), end);
+            opened = true;
+            return cursor;
+        } catch (RuntimeException e) {
+            throw failed(e);
+        } finally {
+            if (!opened) guard.exit();
+        }
+    }
+
+    @Override
+    public View view() {
+        guard.enter();
+        boolean opened = false;
+        try {
+            var view = new SnapshotView(db.getSnapshot());
+            opened = true;
+            return view;
+        } catch (DBException e) {
+            throw failed(e);
+        } finally {
+            if (!opened) guard.exit();
+        }
+    }
+
+    @Override
+    public void write(WriteBatch batch, boolean sync) {
+        this.<@Nullable Object>guarded(() -> {
+            try (var rows = db.createWriteBatch()) {
+                long bytes = 0;
+                boolean removes = false;
+                for (var row : batch.rows()) {
+                    var key = prefixed(row.bucket(), row.key());
+                    var value = row.value();
+                    bytes += key.length + (value == null ? 0 : value.length);
+                    if (value == null) {
+                        rows.delete(key);
+                        removes = true;
+                    } else {
+                        rows.put(key, value);
+                    }
+                }
+                // Once in the log, once in a table.
+                requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
+                if (sync && unsyncedBytes > 0) makeTables();
+                if (sync && bytes >= WRITE_BUFFER_BYTES && library == Library.LEVELDB) writeAsTable(rows);
+                else db.write(rows, new WriteOptions().sync(sync));
+                if (removes) hasRemovals = true;
+                if (sync) syncLogNames();
+                else unsyncedBytes += bytes;
+                if (unsyncedBytes >= tableBytes) makeTables();
+                return null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /**
+     * Makes a batch durable that fills a table by itself. LevelDB deletes its log before the system has written it, so the disk
+     * gets the rows once instead of twice. Only the deleted log shows that the table was made.
+     */
+    private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch rows) throws IOException {
+        db.write(rows, new WriteOptions().sync(false));
+        var unsynced = logs();
+        makeTables();
+        if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot make a table in " + directory);
+    }
+
+    /** LevelDB does not sync the directory when it begins a log file. Without its name, the rows in that file would be lost. */
+    private void syncLogNames() throws IOException {
+        var logs = logs();
+        if (syncedLogs.containsAll(logs)) return;
+        disk.syncDirectory(directory.toPath());
+        syncedLogs = logs;
+    }
+
+    private List<String> logs() throws IOException {
+        var names = directory.list((parent, name) -> name.endsWith(LevelDbLogs.SUFFIX));
+        if (names == null) throw new IOException("cannot list " + directory);
+        return List.of(names);
+    }
+
+    /**
+     * Compacting a range without rows writes the write buffer to a table and does nothing else. LevelDB does not report a failure
+     * here, but then it refuses every later write.
+     */
+    private void makeTables() throws IOException {
+        db.compactRange(BEHIND_ALL_ROWS, BEHIND_ALL_ROWS);
+        disk.syncDirectory(directory.toPath());
+        unsyncedBytes = 0;
+    }
+
+    @Override
+    public long sizeBytes() {
+        var known = lastSize;
+        long now = clock.nanoTime();
+        if (known != null && now - known.takenNanos < SIZE_VALID_NANOS) return known.bytes;
+        var files = directory.listFiles();
+        long bytes =
+                files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
+        lastSize = new Size(bytes, now);
+        return bytes;
+    }
+
+    /** Does nothing if there is not enough space: rows are written anew before the old ones are deleted. */
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
+        this.<@Nullable Object>guarded(() -> {
+            try {
+                if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
+                    db.compactRange(prefixed(bucket, from), prefixed(bucket, to));
+                    lastSize = null;
+                    if (library == Library.LEVELDB && hasRemovals && sizeBytes() <= SMALL_BYTES) mergeAllTables();
+                }
+                return null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /**
+     * LevelDB rewrites a table of the lowest level only if a newer table overlaps it. So a row and its removal from the same write
+     * buffer can stay for ever, which matters under a small quota. Two removals of keys outside all buckets overlap every table.
+     */
+    private void mergeAllTables() throws IOException {
+        hasRemovals = false;
+        try (var ends = db.createWriteBatch()) {
+            synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogs
+                db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
+            }
+        }
+        db.compactRange(BEFORE_ALL_ROWS, BEHIND_ALL_ROWS);
+        lastSize = null;
+    }
+
+    /**
+     * Waits for open cursors and views. If some stay open for too long LevelDB is left as it is, which loses nothing
+     * that was synced, and the caller is told by an {@link IllegalStateException}.
+     */
+    @Override
+    public void close() {
+        if (!guard.end(closePatience)) return;
+        try {
+            db.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private <T extends @Nullable Object> T guarded(Supplier<T> call) {
+        guard.enter();
+        try {
+            return call.get();
+        } catch (DBException e) {
+            throw failed(e);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    private UncheckedIOException failed(RuntimeException e) {
+        return failed(library + " in " + directory, e);
+    }
+
+    private static UncheckedIOException failed(String where, Exception e) {
+        var reason = where + ": " + e.getMessage();
+        var message = String.valueOf(e.getMessage());
+        // LevelDB reports a table with a damaged footer as an invalid argument.
+        boolean damaged = message.contains("Corruption") || message.contains("not an sstable");
+        return new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
+    }
+
+    private static byte[] prefixed(Bucket bucket, byte[] key) {
+        var result = new byte[key.length + 1];
+        result[0] = bucket.number();
+        System.arraycopy(key, 0, result, 1, key.length);
+        return result;
+    }
+
+    private final class SnapshotView implements View {
+        private final Snapshot snapshot;
+        private boolean closed;
+
+        SnapshotView(Snapshot snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+            if (closed) throw new IllegalStateException("the view is closed");
+            var options =
+                    new ReadOptions().snapshot(snapshot).verifyChecksums(true).fillCache(false);
+            return LevelDbBackend.this.scan(bucket, from, to, options);
+        }
+
+        @Override
+        public void close() {
+            if (closed) return;
+            closed = true;
+            try {
+                snapshot.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                guard.exit();
+            }
+        }
+    }
+
+    private final class PrefixCursor implements Cursor {
+        private final DBIterator iterator;
+        private final byte prefix;
+        private final byte[] end;
+        private byte @Nullable [] key;
+        private byte @Nullable [] value;
+        private boolean closed;
+
+        PrefixCursor(DBIterator iterator, byte prefix, byte[] end) {
+            this.iterator = iterator;
+            this.prefix = prefix;
+            this.end = end;
+        }
+
+        @Override
+        public boolean next() {
+            checkOpen();
+            key = null;
+            value = null;
+            try {
+                if (!iterator.hasNext()) return false;
+                var row = iterator.next();
+                if (Arrays.compareUnsigned(row.getKey(), end) >= 0) return false;
+                key = Arrays.copyOfRange(row.getKey(), 1, row.getKey().length);
+                value = row.getValue();
+                return true;
+            } catch (RuntimeException e) { // also around what LevelDB says, by which it should be known
+                throw failed(e);
+            }
+        }
+
+        @Override
+        public void seek(byte[] target) {
+            checkOpen();
+            if (key != null && Arrays.compareUnsigned(target, key) <= 0) return;
+            var position = new byte[target.length + 1];
+            position[0] = prefix;
+            System.arraycopy(target, 0, position, 1, target.length);
+            iterator.seek(position);
+        }
+
+        @Override
+        public byte[] key() {
+            return Objects.requireNonNull(key, "no row");
+        }
+
+        @Override
+        public byte[] value() {
+            return Objects.requireNonNull(value, "no row");
+        }
+
+        @Override
+        public void close() {
+            if (closed) return;
+            closed = true;
+            try {
+                iterator.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                guard.exit();
+            }
+        }
+
+        private void checkOpen() {
+            if (closed) throw new IllegalStateException("the cursor is closed");
+        }
+    }
+}

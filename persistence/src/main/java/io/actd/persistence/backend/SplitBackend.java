@@ -1,0 +1,263 @@
+package io.actd.persistence.backend;
+
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store in two databases: the revisions (bucket {@code key}) in one, all other buckets in the main one (ADR 13). New revisions
+ * sort behind all older ones. So the tables of their database do not overlap, and the engine need not merge them.
+ *
+ * <p>A write stores its revisions first. Then the main database stores the other rows, together with a watermark that names the
+ * newest revision. Revisions beyond the watermark do not count, so the write is atomic. The exception is a change or removal of an
+ * older revision, which counts at once.
+ */
+public final class SplitBackend implements Backend {
+    /** The directory of the revisions, within that of the main database. */
+    public static final String REVISIONS = "revisions";
+
+    private static final byte[] FIRST = {};
+    private static final int REMOVALS_PER_WRITE = 10_000;
+
+    /**
+     * The only row in bucket {@code key} of the main database.
+     *
+     * @param newest key of the newest revision that counts
+     * @param stored false if there is no such row, as after a compaction that removed it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Watermark(byte[] newest, boolean stored) {
+        private static final byte[] KEY = {(byte) 0xff};
+
+        static Watermark read(Backend main) {
+            var row = main.get(Bucket.KEY, KEY);
+            if (row == null) return new Watermark(FIRST, false);
+            return new Watermark(Arrays.copyOfRange(row, 1, row.length), row[0] != 0);
+        }
+
+        WriteBatch addTo(WriteBatch batch) {
+            var value = ByteBuffer.allocate(1 + newest.length)
+                    .put((byte) (stored ? 1 : 0))
+                    .put(newest);
+            batch.put(Bucket.KEY, KEY, value.array());
+            return batch;
+        }
+
+        boolean covers(byte[] key) {
+            return Arrays.compareUnsigned(key, newest) <= 0;
+        }
+
+        /** The first key beyond it. */
+        byte[] end() {
+            return Arrays.copyOf(newest, newest.length + 1);
+        }
+
+        byte[] limit(byte @Nullable [] to) {
+            return to != null && covers(to) ? to : end();
+        }
+    }
+
+    private final Backend main;
+    private final Backend revisions;
+    private final Failpoints failpoints;
+    private final AtomicLong writesBegun = new AtomicLong();
+    private volatile Watermark watermark;
+    /** The newest revision that {@link #get} and {@link #scan} find: the watermark, or a {@link #stage staged} row beyond it. */
+    private volatile Watermark readable;
+
+    // Guarded by this.
+    private boolean mayHaveLeftovers = true;
+    private boolean unsynced;
+
+    private SplitBackend(Backend main, Backend revisions, Failpoints failpoints) {
+        this.main = main;
+        this.revisions = revisions;
+        this.failpoints = failpoints;
+        this.watermark = Watermark.read(main);
+        this.readable = watermark;
+    }
+
+    /**
+     * Opens or creates a store of LevelDB or RocksDB.
+     *
+     * @param wanted empty: the library that made the store; for a new store, the best library for this machine
+     * @param alone for a tool that fills a new store and has the disk to itself
+     */
+    static Backend open(Path directory, Environment environment, Optional<Library> wanted, boolean alone) {
+        var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), wanted);
+        Function<Path, Backend> opener = path -> {
+            // The library would begin a new database there, and delete the tables that are left.
+            if (main.get(Bucket.KEY, Watermark.KEY) != null
+                    && Library.of(path.toFile()).isEmpty()) {
+                throw damaged(path, "its file CURRENT is missing");
+            }
+            return alone ? main.openAnother(path).alone() : main.openAnother(path);
+        };
+        return join(directory, main, opener, environment.failpoints());
+    }
+
+    /**
+     * Opens or creates a store of any databases.
+     *
+     * @param databases opens or creates the database in a directory
+     * @throws UncheckedIOException if a database can not be opened, or has lost rows
+     */
+    public static Backend open(Path directory, Function<Path, Backend> databases, Failpoints failpoints) {
+        return join(directory, databases.apply(directory), databases, failpoints);
+    }
+
+    private static Backend join(Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
+        Backend revisions = null;
+        try {
+            // A store of an earlier version has its revisions in the main database, and keeps them there.
+            try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
+                if (own.next()) return main;
+            }
+            revisions = opener.apply(directory.resolve(REVISIONS));
+            var store = new SplitBackend(main, revisions, failpoints);
+            if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
+                throw damaged(directory.resolve(REVISIONS), "its newest revisions are missing");
+            }
+            return store;
+        } catch (RuntimeException e) {
+            if (revisions != null) revisions.close();
+            main.close();
+            throw e;
+        }
+    }
+
+    private static UncheckedIOException damaged(Path database, String how) {
+        var reason = database + " is damaged: " + how;
+        return new UncheckedIOException(reason, LevelDbLogs.damaged(reason));
+    }
+
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        if (bucket != Bucket.KEY) return main.get(bucket, key);
+        return readable.covers(key) ? revisions.get(bucket, key) : null;
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return bucket == Bucket.KEY ? revisions.scan(bucket, from, readable.limit(to)) : main.scan(bucket, from, to);
+    }
+
+    @Override
+    public View view() {
+        while (true) {
+            long begun = writesBegun.get();
+            var before = Watermark.read(main);
+            var ofMain = main.view();
+            View view;
+            boolean sameWatermark;
+            try {
+                sameWatermark = before.covers(Watermark.read(main).newest);
+                view = new SplitView(ofMain, revisions.view(), before);
+            } catch (RuntimeException e) {
+                ofMain.close();
+                throw e;
+            }
+            // Later writes may have removed revisions for a compaction that the view of the main database does not
+            // know.
+            if (sameWatermark && begun == writesBegun.get()) return view;
+            view.close();
+        }
+    }
+
+    @Override
+    public synchronized void write(WriteBatch batch, boolean sync) {
+        writesBegun.incrementAndGet();
+        if (mayHaveLeftovers) removeLeftovers();
+        var ofRevisions = new WriteBatch();
+        var ofMain = new WriteBatch();
+        var newest = watermark.newest;
+        boolean stored = watermark.stored;
+        for (var row : batch.rows()) {
+            (row.bucket() == Bucket.KEY ? ofRevisions : ofMain).rows().add(row);
+            if (row.bucket() != Bucket.KEY || Arrays.compareUnsigned(row.key(), newest) < 0) continue;
+            newest = row.key();
+            stored = row.value() != null;
+        }
+        var next = new Watermark(newest, stored);
+        if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(ofMain);
+        // Otherwise a crash between the two writes would look like damage.
+        if (removesNewest(ofRevisions))
+            main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
+
+        boolean syncsEarlier = sync && unsynced;
+        if (!ofRevisions.isEmpty() || syncsEarlier) revisions.write(ofRevisions, sync);
+        failpoints.hit("backend-after-revisions");
+        if (!ofMain.isEmpty() || syncsEarlier) main.write(ofMain, sync);
+        watermark = next;
+        if (!readable.covers(newest)) readable = next;
+        unsynced = !sync;
+    }
+
+    @Override
+    public synchronized boolean stage(WriteBatch rows) {
+        if (mayHaveLeftovers) removeLeftovers();
+        revisions.write(rows, true);
+        readable = new Watermark(rows.rows().getLast().key(), true);
+        return true;
+    }
+
+    private boolean removesNewest(WriteBatch batch) {
+        return batch.rows().stream().anyMatch(row -> row.value() == null && Arrays.equals(row.key(), watermark.newest));
+    }
+
+    /** Removes the revisions of a write that a crash interrupted. The log may go on differently, as after --force-new-cluster. */
+    private void removeLeftovers() {
+        try (var rows = revisions.scan(Bucket.KEY, watermark.end(), null)) {
+            while (rows.next()) {
+                var removals = new WriteBatch();
+                do removals.delete(Bucket.KEY, rows.key());
+                while (removals.rows().size() < REMOVALS_PER_WRITE && rows.next());
+                revisions.write(removals, true);
+            }
+        }
+        mayHaveLeftovers = false;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return main.sizeBytes() + revisions.sizeBytes();
+    }
+
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
+        (bucket == Bucket.KEY ? revisions : main).reclaim(bucket, from, to);
+    }
+
+    @Override
+    public void close() {
+        try (revisions) {
+            main.close();
+        }
+    }
+
+    private record SplitView(View main, View revisions, Watermark watermark) implements View {
+        @Override
+        public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+            return bucket == Bucket.KEY
+                    ? revisions.scan(bucket, from, watermark.limit(to))
+                    : main.scan(bucket, from, to);
+        }
+
+        @Override
+        public void close() {
+            try (revisions) {
+                main.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.actd.persistence.bbolt;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a file of bbolt, or a snapshot of etcd, without changing or locking it. It reads the state after the last transaction at
+ * the time of opening. If the file is being written to, {@link #isUnchanged} tells whether that state is still whole.
+ *
+ * <p>Every page is checked before it is used: damage ends in a {@link BoltDamaged} that names the page. One thread at a time. Its
+ * memory does not grow with the file, except for a bit per page.
+ */
+public final class BoltFile implements Closeable {
+    /** Page sizes that systems have (spec FM-54). */
+    private static final int SMALLEST_PAGE = 1024;
+
+    private static final int LARGEST_PAGE = SMALLEST_PAGE << 14;
+
+    private static final int BUCKET_HEAD_BYTES = 16;
+    private static final int READ_AHEAD_BYTES = 64 << 10;
+
+    /** With two children a branch this is more than any file has. */
+    private static final int MOST_LEVELS = 64;
+
+    /** Takes the rows of a bucket. */
+    @FunctionalInterface
+    public interface Rows {
+        void row(byte[] key, byte[] value) throws IOException;
+    }
+
+    /**
+     * A bucket's tree.
+     *
+     * @param rootPage 0 if it is inline
+     * @param inline the page that stands in the value, behind its head
+     * @param foundAt page of the item
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Tree(long rootPage, byte[] inline, long foundAt) {}
+
+    private final FileChannel file;
+    private final Meta meta;
+    private final BitSet seen = new BitSet();
+    private int level;
+    /** The bytes read last. Pages still in use are slices of this buffer, so it is never reused. */
+    private ByteBuffer ahead = ByteBuffer.allocate(0);
+
+    private long aheadFrom;
+    private final TreeMap<String, Tree> buckets = new TreeMap<>();
+
+    private BoltFile(FileChannel file) throws IOException {
+        this.file = file;
+        this.meta = lastMeta(file);
+        long missing = sizeBytes() - file.size();
+        if (missing > 0) {
+            throw new BoltDamaged(
+                    file.size() / meta.pageBytes(),
+                    "the file ends here, " + missing + " of " + sizeBytes() + " bytes are missing");
+        }
+        readBuckets();
+    }
+
+    /**
+     * Opens it and reads the names of its buckets.
+     *
+     * @throws BoltDamaged if it is cut off, damaged or no such file
+     */
+    public static BoltFile open(Path path) throws IOException {
+        var file = FileChannel.open(path);
+        try {
+            return new BoltFile(file);
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    private static Meta lastMeta(FileChannel file) throws IOException {
+        var first = meta(file, 0);
+        Meta second = null;
+        // The first page gives the place of the second; without a valid first page, every possible place is tried.
+        for (int size = SMALLEST_PAGE; size <= LARGEST_PAGE && second == null; size *= 2) {
+            if (first == null || first.pageBytes() == size) second = meta(file, size);
+        }
+        var last = first == null || (second != null && second.transaction() > first.transaction()) ? second : first;
+        if (last == null) throw new BoltDamaged("not a file of bbolt: neither of its first two pages is valid");
+        boolean sound = Integer.bitCount(last.pageBytes()) == 1
+                && last.pageBytes() >= SMALLEST_PAGE
+                && last.pageBytes() <= LARGEST_PAGE
+                && last.pages() > 2
+                && last.pages() <= Long.MAX_VALUE / LARGEST_PAGE;
+        if (!sound) throw new BoltDamaged(0, "impossible sizes: " + last);
+        return last;
+    }
+
+    private static @Nullable Meta meta(FileChannel file, long at) throws IOException {
+        var bytes = ByteBuffer.allocate(Meta.BYTES);
+        while (bytes.hasRemaining() && file.read(bytes, at + bytes.position()) >= 0) {}
+        return Meta.decode(bytes.flip());
+    }
+
+    /** The file up to its last page in use; a snapshot's checksum comes behind that. */
+    public long sizeBytes() {
+        return meta.pages() * meta.pageBytes();
+    }
+
+    /**
+     * Whether no page that this reads can have been overwritten since the file was opened. The next transaction leaves the pages
+     * of the last one alone; the transaction after that does not.
+     */
+    public boolean isUnchanged() throws IOException {
+        return lastMeta(file).transaction() == meta.transaction();
+    }
+
+    /** Names of its buckets, ascending. */
+    public Iterable<String> buckets() {
+        return buckets.keySet();
+    }
+
+    /**
+     * Tells all rows of a bucket in the order of their keys; none if there is no such bucket.
+     *
+     * @throws BoltDamaged at the first page that is damaged; the rows before it have been told
+     */
+    public void read(String bucket, Rows rows) throws IOException {
+        var tree = buckets.get(bucket);
+        if (tree == null) return;
+        if (tree.rootPage != 0) {
+            read(page(tree.rootPage, tree.foundAt), tree.rootPage, null, null, rows);
+        } else {
+            read(new Page(tree.foundAt, ByteBuffer.wrap(tree.inline)), tree.foundAt, null, null, rows);
+        }
+        // It may be read again.
+        seen.clear();
+    }
+
+    private void readBuckets() throws IOException {
+        read(page(meta.rootPage(), 0), meta.rootPage(), null, null, (name, value) -> {
+            if (value.length < BUCKET_HEAD_BYTES) throw new BoltDamaged(meta.rootPage(), "a bucket without root");
+            long root = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong();
+            var inline = Arrays.copyOfRange(value, BUCKET_HEAD_BYTES, value.length);
+            if (root == 0 && inline.length < Page.HEAD_BYTES) {
+                throw new BoltDamaged(meta.rootPage(), "a bucket of " + value.length + " bytes");
+            }
+            buckets.put(new String(name, StandardCharsets.UTF_8), new Tree(root, inline, meta.rootPage()));
+        });
+        seen.clear();
+    }
+
+    /**
+     * @param from no key is smaller, null for any
+     * @param to every key is smaller, null for any
+     */
+    private void read(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, Rows rows) throws IOException {
+        if (page.isLeaf()) {
+            readLeaf(page, id, from, to, rows);
+            return;
+        }
+        if (++level > MOST_LEVELS) throw new BoltDamaged(id, "the tree is too deep");
+        byte[] before = null;
+        for (int i = 0; i < page.count(); i++) {
+            var key = page.key(i);
+            // A branch's first key may be smaller than its parent says, because searches never look at it.
+            boolean ordered = (before == null || Arrays.compareUnsigned(before, key) < 0)
+                    && (i == 0 || from == null || Arrays.compareUnsigned(from, key) <= 0)
+                    && (to == null || Arrays.compareUnsigned(key, to) < 0);
+            if (!ordered) throw outOfOrder(id, i);
+            long child = page.child(i);
+            var next = i + 1 < page.count() ? page.key(i + 1) : to;
+            read(page(child, id), child, i == 0 ? from : key, next, rows);
+            before = key;
+        }
+        level--;
+    }
+
+    private static void readLeaf(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, Rows rows)
+            throws IOException {
+        var before = from;
+        for (int i = 0; i < page.count(); i++) {
+            var key = page.key(i);
+            boolean ordered = before == null || Arrays.compareUnsigned(before, key) < (i == 0 ? 1 : 0);
+            if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(id, i);
+            rows.row(key, page.value(i));
+            before = key;
+        }
+    }
+
+    private static BoltDamaged outOfOrder(long page, int item) {
+        return new BoltDamaged(page, "item " + item + " is out of order");
+    }
+
+    /** Reads a page with what it flows over to. */
+    private Page page(long id, long parent) throws IOException {
+        if (id < 2 || id >= meta.pages()) {
+            throw new BoltDamaged(parent, "it names page " + Long.toUnsignedString(id) + " of " + meta.pages());
+        }
+        var head = bytes(id, meta.pageBytes());
+        long overflow = Integer.toUnsignedLong(head.getInt(12));
+        if (head.getLong(0) != id) {
+            throw new BoltDamaged(id, "it says that it is page " + Long.toUnsignedString(head.getLong(0)));
+        }
+        if (overflow >= meta.pages() - id) throw new BoltDamaged(id, "it flows over the end of the file");
+        for (long i = id; i <= id + overflow; i++) {
+            if (seen.get(Math.toIntExact(i))) throw new BoltDamaged(i, "it belongs to two places");
+            seen.set((int) i);
+        }
+        long size = (overflow + 1) * meta.pageBytes();
+        if (size > Integer.MAX_VALUE - 8) throw new BoltDamaged(id, "it is " + size + " bytes long");
+        return new Page(id, overflow == 0 ? head : bytes(id, (int) size));
+    }
+
+    private ByteBuffer bytes(long page, int size) throws IOException {
+        long at = page * meta.pageBytes();
+        long from = at - aheadFrom;
+        if (from < 0 || from + size > ahead.limit()) {
+            // Reads ahead if pages are read one behind the other: single reads would take most of the time.
+            long more = from == ahead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
+            var bytes = ByteBuffer.allocate((int) Math.max(size, more));
+            while (bytes.hasRemaining()) {
+                if (file.read(bytes, at + bytes.position()) < 0) throw new BoltDamaged(page, "the file ends here");
+            }
+            ahead = bytes.flip();
+            aheadFrom = at;
+            from = 0;
+        }
+        return ahead.slice((int) from, size).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

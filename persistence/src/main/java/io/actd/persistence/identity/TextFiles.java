@@ -1,0 +1,43 @@
+package io.actd.persistence.identity;
+
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/** Reads and writes small UTF-8 files as a whole; blocking I/O. */
+final class TextFiles {
+    private TextFiles() {}
+
+    static String read(Disk disk, Path path) {
+        try (var file = disk.openReadOnly(path)) {
+            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {}
+            return new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + path, e);
+        }
+    }
+
+    /** Atomic and durable. */
+    static void replace(Environment environment, Path path, String text) {
+        var aside = path.resolveSibling(path.getFileName() + ".tmp");
+        try {
+            environment.disk().createDirectories(path.resolveSibling("."));
+            environment.disk().delete(aside);
+            try (var file = environment.disk().open(aside)) {
+                file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
+                file.sync();
+            }
+            environment.failpoints().hit(IdentityFailpoints.BEFORE_RENAME);
+            environment.disk().rename(aside, path);
+            environment.failpoints().hit(IdentityFailpoints.AFTER_RENAME);
+            environment.disk().syncDirectory(path.resolveSibling("."));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + path, e);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.actd.persistence.mvcc;
+
+import static io.actd.persistence.mvcc.KeyHistory.number;
+import static io.actd.persistence.mvcc.KeyHistory.putNumber;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a {@link KeyIndex} by a merge sort. Changes are sorted in small batches and kept as packed runs. At the end the runs are
+ * merged, so each leaf is made only once, whatever the order of the keys.
+ *
+ * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is built, and the
+ * remaining changes are inserted one by one. That is slower, but needs no more memory than the member that wrote them.
+ */
+final class IndexBuilder {
+    private static final int BATCH_BYTES = 512 << 10;
+    private static final int CHANGE_BYTES = 80;
+    private static final int CHUNK_BYTES = 16 << 10;
+
+    /**
+     * A stored revision of a key.
+     *
+     * @param rowBytes 0 for a deletion
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Change(byte[] key, long main, int sub, int rowBytes, long createRevision, long version) {
+        private KeyHistory after(@Nullable KeyHistory known) {
+            if (rowBytes == 0) return Objects.requireNonNull(known).deleted(main, sub);
+            return known == null
+                    ? KeyHistory.loaded(main, sub, rowBytes, createRevision, version)
+                    : known.putLoaded(main, sub, rowBytes, createRevision, version);
+        }
+
+        private int order(Change other) {
+            int byKey = Arrays.compareUnsigned(key, other.key);
+            return byKey != 0
+                    ? byKey
+                    : main != other.main ? Long.compare(main, other.main) : Integer.compare(sub, other.sub);
+        }
+    }
+
+    private final List<Change> batch = new ArrayList<>();
+    private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.order(other.current));
+    private int batchBytes;
+    private long runBytes;
+    private final long maxRunBytes;
+    private @Nullable KeyIndex built;
+
+    private final List<LeafEntries> leaves = new ArrayList<>();
+    private final byte[][] keys = new byte[KeyNode.MOST][];
+    private final KeyHistory[] histories = new KeyHistory[KeyNode.MOST];
+    private int leafSize;
+
+    IndexBuilder(long maxRunBytes) {
+        this.maxRunBytes = maxRunBytes;
+    }
+
+    /** Changes must come in the order of their revisions. A deletion whose put is compacted is skipped. */
+    void add(Change change) {
+        if (built != null) {
+            if (change.rowBytes > 0 || built.get(change.key) != null) built.change(change.key, change::after);
+            return;
+        }
+        batch.add(change);
+        batchBytes += CHANGE_BYTES + change.key.length;
+        if (batchBytes < BATCH_BYTES) return;
+        endBatch();
+        if (runBytes >= maxRunBytes) built = build();
+    }
+
+    KeyIndex build() {
+        if (built != null) return built;
+        endBatch();
+        while (!runs.isEmpty()) takeFrom(runs.remove());
+        if (leafSize == 0) return new KeyIndex(KeyNode.Leaf.EMPTY);
+        endLeaf();
+        var root = KeyNode.over(leaves);
+        leaves.clear();
+        return new KeyIndex(root);
+    }
+
+    private void endBatch() {
+        batch.sort(Change::order);
+        var run = new Run();
+        batch.forEach(run::write);
+        batch.clear();
+        batchBytes = 0;
+        for (var chunk : run.chunks) runBytes += chunk.flip().capacity();
+        runBytes += run.current.key.length;
+        if (run.next()) runs.add(run);
+    }
+
+    private void takeFrom(Run run) {
+        var rival = runs.peek();
+        do {
+            addToLeaf(run.current);
+            if (!run.next()) return;
+        } while (rival == null || run.current.order(rival.current) < 0);
+        runs.add(run);
+    }
+
+    private void addToLeaf(Change change) {
+        if (leafSize > 0 && Arrays.equals(keys[leafSize - 1], change.key)) {
+            histories[leafSize - 1] = change.after(histories[leafSize - 1]);
+            return;
+        }
+        if (change.rowBytes == 0) return;
+        if (leafSize == KeyNode.MOST) endLeaf();
+        keys[leafSize] = change.key;
+        histories[leafSize++] = change.after(null);
+    }
+
+    private void endLeaf() {
+        leaves.add(LeafEntries.of(keys, histories, leafSize));
+        leafSize = 0;
+    }
+
+    /** Sorted changes, each without the prefix that its key shares with the key before. Reading frees its memory. */
+    private static final class Run {
+        private static final int MOST_NUMBER_BYTES = 70;
+
+        final Deque<ByteBuffer> chunks = new ArrayDeque<>();
+        /** Written or read last. */
+        Change current = new Change(new byte[0], 0, 0, 0, 0, 0);
+
+        void write(Change change) {
+            int different = Arrays.mismatch(current.key, change.key);
+            int shared = different < 0 ? change.key.length : different;
+            int own = change.key.length - shared;
+            if (chunks.isEmpty() || chunks.getLast().remaining() < MOST_NUMBER_BYTES + own)
+                chunks.add(ByteBuffer.allocate(CHUNK_BYTES + own));
+            var out = chunks.getLast();
+            putNumber(out, shared);
+            putNumber(out, own);
+            out.put(change.key, shared, own);
+            putNumber(out, change.main);
+            putNumber(out, change.sub);
+            putNumber(out, change.rowBytes);
+            putNumber(out, change.createRevision);
+            putNumber(out, change.version);
+            current = change;
+        }
+
+        boolean next() {
+            var in = chunks.peek();
+            if (in == null) return false;
+            int shared = (int) number(in);
+            var key = Arrays.copyOf(current.key, shared + (int) number(in));
+            in.get(key, shared, key.length - shared);
+            current = new Change(key, number(in), (int) number(in), (int) number(in), number(in), number(in));
+            if (!in.hasRemaining()) chunks.remove();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.actd.persistence.mvcc;
+
+import io.actd.persistence.backend.Bucket;
+import java.util.zip.CRC32C;
+
+/**
+ * The hash of HashKV over history rows given in ascending order (spec MT-15, FM-75).
+ *
+ * <p>The rules speak of <i>keep</i>: for every key its newest change at or below the hashed revision, unless that is a tombstone.
+ * If keep is empty, no row is skipped for being absent from it.
+ */
+final class KvHash {
+    private final CRC32C crc = new CRC32C();
+    private final long compactRevision;
+    private final boolean keepIsEmpty;
+
+    KvHash(long compactRevision, boolean keepIsEmpty) {
+        this.compactRevision = compactRevision;
+        this.keepIsEmpty = keepIsEmpty;
+        crc.update(Bucket.KEY.bucketName());
+    }
+
+    /** Next row; {@code kept} tells if it is in keep. */
+    void add(byte[] key, byte[] value, boolean kept) {
+        long main = RowKeys.main(key);
+        if (main <= compactRevision && !keepIsEmpty && !kept) return;
+        if (main == compactRevision && RowKeys.isTombstone(key)) return;
+        crc.update(key);
+        crc.update(value);
+    }
+
+    int value() {
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,102 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A range that is read page by page at one revision. Between pages it holds only the last key, and no part of the index.
+ *
+ * <p>One thread at a time. All methods throw {@link ReadOvertaken} as its {@link ReadTxn} describes.
+ */
+public final class PagedRange {
+    /**
+     * The size of the first key-values of a range.
+     *
+     * @param keyValues how many there are
+     * @param fieldBytes their length as a repeated protobuf field with a tag of one byte
+     * @param maxRowBytes the length of the largest one
+     */
+    public record Size(long keyValues, long fieldBytes, int maxRowBytes) {}
+
+    private final ReadTxn txn;
+    private final KeyRange range;
+    private final ReadRevision revision;
+    private final boolean descending;
+    private @Nullable ByteString lastKey;
+    private boolean finished;
+
+    PagedRange(ReadTxn txn, KeyRange range, ReadRevision revision, boolean descending) {
+        this.txn = txn;
+        this.range = range;
+        this.revision = revision;
+        this.descending = descending;
+    }
+
+    /** Returns the number of keys in the whole range (spec RG-7). Reads only the index. */
+    public long count() {
+        long count = txn.index().slice(range).count(revision);
+        txn.validate();
+        return count;
+    }
+
+    /** Returns the size of the first {@code limit} key-values of the whole range. Reads only the index. */
+    public Size size(long limit) {
+        long found = 0;
+        long bytes = 0;
+        int maxRowBytes = 0;
+        for (var keys = cursor(txn.index().slice(range)); found < limit && keys.next(); ) {
+            var history = keys.history();
+            int at = revision.liveIn(history);
+            if (at < 0) continue;
+            int rowBytes = history.rowBytes(at);
+            found++;
+            bytes += 1L + CodedOutputStream.computeUInt32SizeNoTag(rowBytes) + rowBytes;
+            maxRowBytes = Math.max(maxRowBytes, rowBytes);
+        }
+        txn.validate();
+        return new Size(found, bytes, maxRowBytes);
+    }
+
+    /** As {@link #nextRows} without a limit on their number, decoded. */
+    public List<KeyValue> next(long maxBytes) {
+        return nextRows(Long.MAX_VALUE, maxBytes).stream().map(Pairs::parse).toList();
+    }
+
+    /**
+     * Returns the next key-values, each as an encoded {@link KeyValue}. The page ends with the one that reaches {@code maxRows} or
+     * {@code maxBytes}. It is empty at the end of the range. Blocking I/O.
+     */
+    public List<byte[]> nextRows(long maxRows, long maxBytes) {
+        if (finished) return List.of();
+        var page = new Selection();
+        long bytes = 0;
+        var index = txn.index();
+        var keys = cursor(
+                index.slice(lastKey == null ? range : descending ? range.before(lastKey) : range.after(lastKey)));
+        finished = true;
+        while (keys.next()) {
+            var history = keys.history();
+            int at = revision.liveIn(history);
+            if (at < 0) continue;
+            page.add(history.main(at), history.sub(at));
+            bytes += history.rowBytes(at);
+            if (page.size() >= maxRows || bytes >= maxBytes) {
+                lastKey = ByteString.copyFrom(keys.key());
+                finished = lastKey.equals(range.key()) && (descending || range.isSingle());
+                break;
+            }
+        }
+        var rows = page.size() == 0 ? new byte[0][] : txn.rows().getRows(page);
+        txn.validate();
+        if (rows == null) throw MvccStore.missingRow(revision.main());
+        return Arrays.asList(rows);
+    }
+
+    private KeySlice.Cursor cursor(KeySlice slice) {
+        return descending ? slice.descending() : slice.ascending();
+    }
+}

@@ -1,0 +1,26 @@
+package io.actd.persistence.mvcc;
+
+/**
+ * The point in the history at which a read takes place. It may lie between two changes of one transaction.
+ *
+ * @param main the read sees all changes of lower revisions
+ * @param subLimit of revision {@code main}, it sees the changes whose sub revision is below this
+ */
+public record ReadRevision(long main, int subLimit) {
+    /** After all changes of that revision. */
+    public static ReadRevision of(long main) {
+        return new ReadRevision(main, Integer.MAX_VALUE);
+    }
+
+    /** The newest revision whose changes the read sees completely. */
+    public long complete() {
+        return subLimit == Integer.MAX_VALUE ? main : main - 1;
+    }
+
+    /** The position in the history of the key-value that the read sees, -1 if the key does not exist at this point. */
+    int liveIn(KeyHistory history) {
+        int at = history.find(main);
+        while (at >= 0 && history.main(at) == main && history.sub(at) >= subLimit) at--;
+        return at < 0 || history.isTombstone(at) ? -1 : at;
+    }
+}

@@ -1,0 +1,54 @@
+package io.actd.persistence.mvcc;
+
+import io.actd.persistence.mvcc.OpenReads.OpenRead;
+
+/**
+ * Reads that may take long. While it is open, compactions keep the revisions that it needs: for up to a minute, and only while it
+ * is in use. After that its reads throw {@link ReadOvertaken}.
+ *
+ * <p>One thread at a time; {@link #close} on any thread.
+ */
+public final class ReadTxn implements AutoCloseable {
+    private final KeyIndex index;
+    private final RowReader rows;
+    private final OpenReads reads;
+    private final OpenRead read;
+    private final long oldestRevision;
+
+    ReadTxn(KeyIndex index, RowReader rows, OpenReads reads, long oldestRevision) {
+        this.index = index;
+        this.rows = rows;
+        this.reads = reads;
+        this.read = reads.begin(oldestRevision);
+        this.oldestRevision = oldestRevision;
+    }
+
+    /**
+     * Returns the key-values of a range. Reads nothing yet.
+     *
+     * @param revision not older than the revision for which this transaction was opened
+     * @param descending from the last key to the first
+     */
+    public PagedRange range(KeyRange range, ReadRevision revision, boolean descending) {
+        return new PagedRange(this, range, revision, descending);
+    }
+
+    KeyIndex index() {
+        return index;
+    }
+
+    RowReader rows() {
+        return rows;
+    }
+
+    /** Called after each read: throws {@link ReadOvertaken} if a compaction may have removed a part of its result. */
+    void validate() {
+        reads.use(read);
+        if (read.isOvertaken()) throw new ReadOvertaken(oldestRevision);
+    }
+
+    @Override
+    public void close() {
+        reads.end(read);
+    }
+}

@@ -1,0 +1,25 @@
+package io.actd.persistence.mvcc;
+
+import io.actd.protocol.mvcc.Event;
+import java.util.List;
+
+/**
+ * The changes of one revision.
+ *
+ * @param revision main revision
+ * @param events in order of sub revision, without {@code prev_kv}; empty if they are {@link #omitted}
+ */
+public record RevisionEvents(long revision, List<Event> events) {
+    /** Estimate of the heap that a decoded event takes in addition to its encoded size. */
+    public static final int EVENT_OVERHEAD_BYTES = 200;
+
+    /** A revision with too many changes to keep in memory. They have to be read from the store's history. */
+    public static RevisionEvents omitted(long revision) {
+        return new RevisionEvents(revision, List.of());
+    }
+
+    /** Whether the events were left out. Every revision has at least one. */
+    public boolean isOmitted() {
+        return events.isEmpty();
+    }
+}

@@ -1,0 +1,186 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.CodedOutputStream;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.OpenReads.OpenRead;
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the events of one revision and key range in pages, so that its memory does not depend on the size of the revision. A page
+ * is addressed by sub revision, and can be read again with the same result.
+ *
+ * <p>Thread-safe. Reads block, and throw {@link ReadOvertaken} if a compaction may have removed what they need. Until the reader is
+ * closed, compactions wait for it as for a {@link PagedRange}.
+ */
+public final class RevisionReader implements AutoCloseable {
+    /** The sub revision after the last page. */
+    public static final int END = Integer.MAX_VALUE;
+
+    /** A page also ends after this many rows, whether they are in the range or not. */
+    private static final int PAGE_ROWS = 4096;
+
+    /**
+     * One event.
+     *
+     * @param event without {@code prev_kv}
+     * @param sizeBytes its encoded size with {@code prev_kv}, as {@link #events} returns it
+     */
+    public record Change(int sub, Event event, int sizeBytes) {}
+
+    /**
+     * @param changes in order; may be empty before the end
+     * @param nextSub where the next page begins, or {@link #END}
+     */
+    public record Page(List<Change> changes, int nextSub) {}
+
+    record Source(
+            BufferedBackend backend,
+            KeyIndex index,
+            RowReader rows,
+            OpenReads openReads,
+            LongSupplier compactedRevision) {}
+
+    /** Sub revisions, both inclusive. */
+    private record Span(int first, int last) {}
+
+    private final Source source;
+    private final long revision;
+    private final KeyRange range;
+    private final boolean withPrevious;
+    private final long oldestRevision;
+    private final OpenRead read;
+    private final boolean openedInTime;
+    private volatile @Nullable Span span;
+    private volatile boolean closed;
+
+    RevisionReader(Source source, long revision, KeyRange range, boolean withPrevious) {
+        this.source = source;
+        this.revision = revision;
+        this.range = range;
+        this.withPrevious = withPrevious;
+        this.oldestRevision = withPrevious ? revision - 1 : revision;
+        this.read = source.openReads().begin(oldestRevision);
+        this.openedInTime = !isCompacted();
+    }
+
+    /** The changes from a sub revision on: as many as fit into {@code maxBytes}, or a single larger one. Reads no previous value. */
+    public Page read(int fromSub, long maxBytes) {
+        source.openReads().use(read);
+        var page = scan(fromSub, maxBytes);
+        requireIntact();
+        return page;
+    }
+
+    private Page scan(int fromSub, long maxBytes) {
+        var subs = span();
+        int first = Math.max(fromSub, subs.first());
+        var changes = new ArrayList<Change>();
+        if (first > subs.last()) return new Page(changes, END);
+        long bytes = 0;
+        try (var rows = source.backend()
+                .scan(Bucket.KEY, RowKeys.put(revision, first), RowKeys.put(revision, subs.last() + 1))) {
+            for (int seen = 0; rows.next(); seen++) {
+                int sub = RowKeys.sub(rows.key());
+                if (seen == PAGE_ROWS) return new Page(changes, sub);
+                var kv = Pairs.parse(rows.value());
+                if (kv.getKey().isEmpty() || !range.contains(kv.getKey())) continue;
+                var event = Pairs.event(rows.key(), kv);
+                int size = event.getSerializedSize() + previousFieldBytes(event);
+                bytes += size;
+                if (bytes > maxBytes && !changes.isEmpty()) return new Page(changes, sub);
+                changes.add(new Change(sub, event, size));
+            }
+        }
+        return new Page(changes, END);
+    }
+
+    /** For a revision with many rows the index tells where those of the range are. Most watches have none of them. */
+    private Span span() {
+        var known = span;
+        if (known == null) {
+            known = range.isSingle() || hasManyRows() ? spanInIndex() : new Span(0, END - 1);
+            span = known;
+        }
+        return known;
+    }
+
+    private boolean hasManyRows() {
+        try (var rows =
+                source.backend().scan(Bucket.KEY, RowKeys.put(revision, PAGE_ROWS), RowKeys.start(revision + 1))) {
+            return rows.next();
+        }
+    }
+
+    private Span spanInIndex() {
+        int first = END;
+        int last = -1;
+        for (var keys = source.index().slice(range).ascending(); keys.next(); ) {
+            var history = keys.history();
+            for (int at = history.find(revision); at >= 0 && history.main(at) == revision; at--) {
+                first = Math.min(first, history.sub(at));
+                last = Math.max(last, history.sub(at));
+            }
+        }
+        // A compaction at this very revision keeps the rows of its deletions, but removes them from the index.
+        return source.compactedRevision().getAsLong() >= revision ? new Span(0, END - 1) : new Span(first, last);
+    }
+
+    /** The events of these changes, with {@code prev_kv} if the reader was opened for that. */
+    public List<Event> events(List<Change> changes) {
+        var selection = new Selection();
+        for (var change : changes) {
+            var previous = previous(change.event());
+            if (previous != null) selection.add(previous.main(), previous.sub());
+        }
+        var pairs = source.rows().getAll(selection, true);
+        requireIntact();
+        if (pairs == null) throw MvccStore.missingRow(oldestRevision);
+        var previous = pairs.iterator();
+        var events = new ArrayList<Event>(changes.size());
+        for (var change : changes) {
+            var event = change.event();
+            boolean complete = change.sizeBytes() == event.getSerializedSize();
+            events.add(
+                    complete
+                            ? event
+                            : event.toBuilder().setPrevKv(previous.next()).build());
+        }
+        return events;
+    }
+
+    private record Row(long main, int sub, int bytes) {}
+
+    private int previousFieldBytes(Event event) {
+        var row = previous(event);
+        if (row == null) return 0;
+        return CodedOutputStream.computeUInt32Size(Event.PREV_KV_FIELD_NUMBER, row.bytes()) + row.bytes();
+    }
+
+    private @Nullable Row previous(Event event) {
+        if (!withPrevious || event.getKv().getCreateRevision() == revision) return null;
+        var history = source.index().get(event.getKv().getKey().toByteArray());
+        int at = history == null ? -1 : history.find(revision - 1);
+        if (history == null || at < 0 || history.isTombstone(at)) return null;
+        return new Row(history.main(at), history.sub(at), history.rowBytes(at));
+    }
+
+    private boolean isCompacted() {
+        return source.compactedRevision().getAsLong() > oldestRevision;
+    }
+
+    private void requireIntact() {
+        boolean compactionWaits = openedInTime && !closed && !read.isOvertaken();
+        if (!compactionWaits && isCompacted()) throw new ReadOvertaken(revision);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        source.openReads().end(read);
+    }
+}

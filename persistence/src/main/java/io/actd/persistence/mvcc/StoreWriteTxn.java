@@ -1,0 +1,156 @@
+package io.actd.persistence.mvcc;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write under way. Its changes go to the index and the buffer at once, at a main revision above the published one,
+ * where no reader looks before {@link #end}.
+ */
+final class StoreWriteTxn implements WriteTxn {
+    /** Heap that a buffered row or an event takes besides its key and value. */
+    private static final long CHANGE_OVERHEAD_BYTES = 150;
+    /** Above this, the events are dropped. Larger than any write within the default request size that stores only what it carries. */
+    private static final long MAX_EVENT_BYTES = 2 << 20;
+    /** Above this, the rows are moved from the write buffer to the engine. */
+    private static final long MAX_BUFFERED_BYTES = 2 << 20;
+
+    private final MvccStore store;
+    private final KeyIndex index;
+    private final RangeReader reader;
+    private final BufferedBackend backend;
+    private final long beginRevision;
+    private final long main;
+    private List<Event> events = new ArrayList<>(2);
+    private int nextSub;
+    private int ranges;
+    private int puts;
+    private int deletes;
+    private long putBytes;
+    private long addedKeys;
+    private long addedBytes;
+    private long bufferedBytes;
+    private boolean ended;
+
+    StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, BufferedBackend backend) {
+        this.store = store;
+        this.index = index;
+        this.reader = reader;
+        this.backend = backend;
+        this.beginRevision = store.revision();
+        this.main = beginRevision + 1;
+    }
+
+    @Override
+    public long beginRevision() {
+        return beginRevision;
+    }
+
+    @Override
+    public boolean changed() {
+        return nextSub > 0;
+    }
+
+    // Where this write reads: its own changes are the only ones at `main`.
+    private long ownRevision() {
+        return changed() ? main : beginRevision;
+    }
+
+    @Override
+    public @Nullable KeyValue get(ByteString key) {
+        ranges++;
+        var result = reader.read(KeyRange.of(key, ByteString.EMPTY), main, 0, main);
+        if (result == null) throw MvccStore.missingRow(main);
+        return result.kvs().isEmpty() ? null : result.kvs().getFirst();
+    }
+
+    @Override
+    public ReadRevision position() {
+        return changed() ? new ReadRevision(main, nextSub) : ReadRevision.of(beginRevision);
+    }
+
+    @Override
+    public void countRanges(int count) {
+        ranges += count;
+    }
+
+    @Override
+    public KeyValue put(ByteString key, ByteString value, long lease) {
+        checkOpen();
+        puts++;
+        putBytes += (long) key.size() + value.size();
+        var indexKey = key.toByteArray();
+        int sub = nextSub++;
+        var history = index.put(indexKey, main, sub, Pairs.otherBytes(key, value, main, lease));
+        if (history.version() == 1) addedKeys++;
+        var kv = KeyValue.newBuilder()
+                .setKey(key)
+                .setCreateRevision(history.createRevision())
+                .setModRevision(main)
+                .setVersion(history.version())
+                .setValue(value)
+                .setLease(lease)
+                .build();
+        add(RowKeys.put(main, sub), kv.toByteArray(), Event.EventType.PUT, kv);
+        return kv;
+    }
+
+    private void add(byte[] rowKey, byte[] row, Event.EventType type, KeyValue kv) {
+        if (bufferedBytes > MAX_BUFFERED_BYTES) {
+            backend.spill();
+            bufferedBytes = 0;
+        }
+        backend.put(Bucket.KEY, rowKey, row);
+        addedBytes += (long) rowKey.length + row.length;
+        bufferedBytes += row.length + CHANGE_OVERHEAD_BYTES;
+        if (addedBytes + nextSub * CHANGE_OVERHEAD_BYTES > MAX_EVENT_BYTES) events = List.of();
+        else events.add(Event.newBuilder().setType(type).setKv(kv).build());
+    }
+
+    @Override
+    public long delete(KeyRange range, Consumer<ByteString> deleted) {
+        checkOpen();
+        deletes++;
+        int before = nextSub;
+        for (var keys = index.slice(range).ascending(); keys.next(); ) {
+            if (!keys.history().isLive()) continue;
+            var indexKey = keys.key();
+            var key = ByteString.copyFrom(indexKey);
+            int sub = nextSub++;
+            index.delete(indexKey, main, sub);
+            addedKeys--;
+            add(
+                    RowKeys.tombstone(main, sub),
+                    Pairs.tombstone(indexKey),
+                    Event.EventType.DELETE,
+                    Pairs.deleted(key, main));
+            deleted.accept(key);
+        }
+        return (long) nextSub - before;
+    }
+
+    @Override
+    public List<Event> events() {
+        return events;
+    }
+
+    @Override
+    public long end() {
+        checkOpen();
+        ended = true;
+        store.operations().wrote(ranges, puts, deletes, putBytes);
+        store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
+        return ownRevision();
+    }
+
+    private void checkOpen() {
+        if (ended) throw new IllegalStateException("the write has ended");
+    }
+}

@@ -1,0 +1,74 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.Memory.Holder;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.raft.SnapshotMark;
+import io.actd.persistence.state.StateMachine.Options;
+
+/** The state that belongs to one store, as loaded from it. {@link StateMachine} explains its use. */
+final class AppliedState {
+    private static final byte[] CORRUPT = Rows.ascii("actd_corrupt");
+
+    final BufferedBackend backend;
+    final MvccStore store;
+    final LeaseTable leases;
+    final AlarmTable alarms;
+    final ClusterTable cluster;
+    final ClusterExecutor clusterExecutor;
+    final CommandExecutor executor;
+    final AppliedMark mark;
+    final AuthTable auth;
+    /** [persistent] see {@link StateMachine#isCorrupt} */
+    volatile boolean corrupt;
+    /** Belongs to this store only: after another store is installed, clients log in again. */
+    final SimpleTokens tokens;
+
+    /** Loads; blocking I/O. */
+    AppliedState(BufferedBackend backend, Environment environment, Options options, Headers headers) {
+        this.backend = backend;
+        this.leases = LeaseTable.load(backend);
+        this.store = MvccStore.load(backend, environment, leases::attach); // leases first: pairs hang on them
+        this.alarms = AlarmTable.load(backend);
+        this.cluster = ClusterTable.load(backend, options.version());
+        this.mark = AppliedMark.load(backend);
+        this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
+        this.auth = AuthTable.load(backend);
+        this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
+        this.tokens = new SimpleTokens(
+                environment.clock(), environment.memory().of(Holder.TOKENS).limitBytes());
+        this.executor = new CommandExecutor(
+                store,
+                leases,
+                alarms,
+                cluster,
+                clusterExecutor,
+                auth,
+                new AuthExecutor(auth, tokens, mark, store, headers),
+                headers,
+                options.minLeaseTtlSeconds());
+    }
+
+    /** Makes this the state whose size the memory budgets report. */
+    void reportTo(Memory memory) {
+        memory.of(Holder.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
+        memory.of(Holder.AUTH).measureWith(() -> auth.now().heapBytes() + alarms.heapBytes());
+        memory.of(Holder.TOKENS).measureWith(tokens::heapBytes);
+        memory.of(Holder.CACHE).measureWith(store::cacheBytes);
+    }
+
+    void markCorrupt() {
+        corrupt = true;
+        var mark = new WriteBatch();
+        mark.put(Bucket.META, CORRUPT, CORRUPT);
+        backend.writeThrough(mark);
+    }
+
+    SnapshotMark snapshotMark() {
+        return new SnapshotMark(mark.index(), mark.term(), cluster.membership());
+    }
+}

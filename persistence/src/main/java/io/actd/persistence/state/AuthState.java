@@ -1,0 +1,186 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.auth.Permission;
+import io.actd.protocol.auth.Role;
+import io.actd.protocol.auth.User;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.TreeMap;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.math.Ordering;
+
+/** Users, their roles and the rights of these roles, at one moment (spec auth.md). Immutable; a change makes a new one. */
+public final class AuthState {
+    /** The user that must exist, and the role that may do everything. */
+    public static final String ROOT = "root";
+
+    static final AuthState EMPTY = new AuthState(false, 1, emptyMap(), emptyMap(), 0);
+
+    /**
+     * A role with the ranges that it may read and write (spec A-16). They are not merged for each user: that would take memory for
+     * every pair of a user and a permission.
+     */
+    private static final class Rights {
+        final Role role;
+        private volatile @Nullable KeyRanges read;
+        private volatile @Nullable KeyRanges write;
+
+        Rights(Role role) {
+            this.role = role;
+        }
+
+        KeyRanges read() {
+            var known = read;
+            if (known == null) read = known = ranges(Permission.Type.READ);
+            return known;
+        }
+
+        KeyRanges write() {
+            var known = write;
+            if (known == null) write = known = ranges(Permission.Type.WRITE);
+            return known;
+        }
+
+        private KeyRanges ranges(Permission.Type type) {
+            return KeyRanges.of(role.getKeyPermissionList().stream()
+                    .filter(one -> one.getPermType() == type || one.getPermType() == Permission.Type.READWRITE)
+                    .toList());
+        }
+    }
+
+    private final boolean enabled;
+    private final long revision;
+    // Persistent maps: a change copies one path of the tree.
+    private final TreeMap<String, User> users;
+    private final TreeMap<String, Rights> roles;
+    private final long heapBytes;
+
+    private AuthState(
+            boolean enabled,
+            long revision,
+            TreeMap<String, User> users,
+            TreeMap<String, Rights> roles,
+            long heapBytes) {
+        this.enabled = enabled;
+        this.revision = revision;
+        this.users = users;
+        this.roles = roles;
+        this.heapBytes = heapBytes;
+    }
+
+    private static <V> TreeMap<String, V> emptyMap() {
+        return new TreeMap<>(Ordering.comparatorToOrdering(Comparator.<String>naturalOrder()));
+    }
+
+    private static <V> @Nullable V find(TreeMap<String, V> map, String name) {
+        var found = map.get(name);
+        return found.isEmpty() ? null : found.get();
+    }
+
+    /** An estimate of the heap that users and roles take, in bytes. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long heapBytes(@Nullable User user) {
+        return user == null ? 0 : HeapCost.ofAuth(user, 1 + user.getRolesCount());
+    }
+
+    private static long heapBytes(@Nullable Role role) {
+        return role == null ? 0 : HeapCost.ofAuth(role, 1 + role.getKeyPermissionCount());
+    }
+
+    public boolean enabled() {
+        return enabled;
+    }
+
+    /** Raised by each change of users, roles and permissions (spec A-4). */
+    public long revision() {
+        return revision;
+    }
+
+    public @Nullable User user(String name) {
+        return find(users, name);
+    }
+
+    public @Nullable Role role(String name) {
+        var rights = find(roles, name);
+        return rights == null ? null : rights.role;
+    }
+
+    /** In ascending order. */
+    public Collection<String> userNames() {
+        return CollectionConverters.asJavaCollection(users.keys());
+    }
+
+    /** In ascending order. */
+    public Collection<String> roleNames() {
+        return CollectionConverters.asJavaCollection(roles.keys());
+    }
+
+    Stream<User> users() {
+        return CollectionConverters.asJavaCollection(users.values()).stream();
+    }
+
+    /** Null if the caller may do what only root may (spec ). */
+    public @Nullable Refusal refuseAdmin(Identity who) {
+        if (!enabled) return null;
+        if (who.user().isEmpty()) return Refusal.USER_EMPTY;
+        var user = user(who.user());
+        if (user == null) return Refusal.USER_NOT_FOUND;
+        return isRoot(user) ? null : Refusal.PERMISSION_DENIED;
+    }
+
+    /** Null if the caller may read all keys of the range. */
+    public @Nullable Refusal refuseRead(Identity who, ByteString key, ByteString rangeEnd) {
+        return refuse(who, Rights::read, key, rangeEnd);
+    }
+
+    /** Null if the caller may write all keys of the range. */
+    public @Nullable Refusal refuseWrite(Identity who, ByteString key, ByteString rangeEnd) {
+        return refuse(who, Rights::write, key, rangeEnd);
+    }
+
+    private @Nullable Refusal refuse(
+            Identity who, Function<Rights, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
+        if (!enabled) return null;
+        if (who.authRevision() == 0) return Refusal.USER_EMPTY;
+        if (Long.compareUnsigned(who.authRevision(), revision) < 0) return Refusal.AUTH_OLD_REVISION; // spec A-24
+        var user = user(who.user());
+        if (user == null) return Refusal.PERMISSION_DENIED;
+        if (isRoot(user)) return null;
+        var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
+        for (var name : user.getRolesList()) {
+            var rights = find(roles, name);
+            if (rights != null) ranges.add(allowed.apply(rights));
+        }
+        return KeyRanges.cover(ranges, key, rangeEnd) ? null : Refusal.PERMISSION_DENIED;
+    }
+
+    static boolean isRoot(User user) {
+        return user.getRolesList().contains(ROOT);
+    }
+
+    /** The same users and roles. The methods below keep these two values. */
+    AuthState at(boolean newEnabled, long newRevision) {
+        return new AuthState(newEnabled, newRevision, users, roles, heapBytes);
+    }
+
+    /** @param user null to remove it */
+    AuthState withUser(String name, @Nullable User user) {
+        var changed = user == null ? users.removed(name) : users.updated(name, user);
+        return new AuthState(enabled, revision, changed, roles, heapBytes - heapBytes(user(name)) + heapBytes(user));
+    }
+
+    /** @param role null to remove it */
+    AuthState withRole(String name, @Nullable Role role) {
+        var changed = role == null ? roles.removed(name) : roles.updated(name, new Rights(role));
+        return new AuthState(enabled, revision, users, changed, heapBytes - heapBytes(role(name)) + heapBytes(role));
+    }
+}

@@ -1,0 +1,248 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.DowngradeInfo;
+import io.actd.protocol.api.Member;
+import io.actd.raft.Membership;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows about the cluster: buckets members, members_removed and cluster, and the two rows of meta that follow from
+ * them (spec FM-68, FM-72, FM-73). Changed by the writer thread, readable from any.
+ */
+final class ClusterTable implements MemberTable {
+    static final byte[] CLUSTER_VERSION = Rows.ascii("clusterVersion");
+    static final byte[] DOWNGRADE = Rows.ascii("downgrade");
+    private static final byte[] CONF_STATE = Rows.ascii("confState");
+    private static final byte[] REMOVED = Rows.ascii("removed");
+    private static final ServerVersion FIRST_WITH_STORAGE_VERSION = new ServerVersion(3, 6);
+    static final byte[] STORAGE_VERSION = Rows.ascii("storageVersion");
+
+    private final BufferedBackend backend;
+    private final ServerVersion own;
+    private final Set<Long> removed = ConcurrentHashMap.newKeySet();
+    /** Ascending by id, replaced as a whole. */
+    private volatile List<Member> members = List.of();
+
+    /** The seats of members that have one; replaced as a whole. */
+    private volatile Map<Long, Seat> seats = Map.of();
+
+    private volatile Membership membership = Membership.EMPTY;
+    private volatile @Nullable ServerVersion version;
+    private volatile @Nullable String storageVersion;
+    private volatile DowngradeInfo downgradeInfo = DowngradeInfo.getDefaultInstance();
+
+    private ClusterTable(BufferedBackend backend, ServerVersion own) {
+        this.backend = backend;
+        this.own = own;
+    }
+
+    /**
+     * @param own what this server speaks
+     * @throws IllegalStateException if the cluster speaks a later version
+     */
+    static ClusterTable load(BufferedBackend backend, ServerVersion own) {
+        var table = new ClusterTable(backend, own);
+        var members = new ArrayList<Member>();
+        Rows.each(backend, Bucket.MEMBERS, (key, value) -> {
+            var member = MemberJson.member(value);
+            members.add(member);
+            table.seat(member.getID(), MemberJson.seat(value));
+        });
+        table.replace(members);
+        Rows.each(
+                backend,
+                Bucket.MEMBERS_REMOVED,
+                (key, value) -> table.removed.add(Long.parseUnsignedLong(Rows.text(key), 16)));
+        var version = table.textRow(Bucket.CLUSTER, CLUSTER_VERSION);
+        if (version != null) table.version = table.understood(ServerVersion.parse(version));
+        table.storageVersion = table.textRow(Bucket.META, STORAGE_VERSION);
+        var downgrade = backend.get(Bucket.CLUSTER, DOWNGRADE);
+        if (downgrade != null) table.downgradeInfo = MemberJson.downgrade(downgrade);
+        return table;
+    }
+
+    @Override
+    public List<Member> all() {
+        return members;
+    }
+
+    @Override
+    public @Nullable Member find(long memberId) {
+        for (Member member : members) {
+            if (member.getID() == memberId) return member;
+        }
+        return null;
+    }
+
+    @Override
+    public boolean wasRemoved(long memberId) {
+        return removed.contains(memberId);
+    }
+
+    @Override
+    public Map<Long, Long> disks() {
+        var disks = new HashMap<Long, Long>();
+        seats.forEach((id, seat) -> {
+            if (seat.disk() != null) disks.put(id, seat.disk());
+        });
+        return disks;
+    }
+
+    @Override
+    public boolean isToVote(long memberId) {
+        return seatOf(memberId).toVote();
+    }
+
+    Seat seatOf(long memberId) {
+        return seats.getOrDefault(memberId, Seat.PLAIN);
+    }
+
+    /** How many learners there are, without those that replace a lost member and become voters. */
+    long plainLearners() {
+        return members.stream()
+                .filter(member -> member.getIsLearner() && !isToVote(member.getID()))
+                .count();
+    }
+
+    private void seat(long memberId, Seat seat) {
+        var changed = new HashMap<>(seats);
+        if (seat.equals(Seat.PLAIN)) changed.remove(memberId);
+        else changed.put(memberId, seat);
+        seats = Map.copyOf(changed);
+    }
+
+    @Override
+    public @Nullable ServerVersion version() {
+        return version;
+    }
+
+    @Override
+    public @Nullable String storageVersion() {
+        return storageVersion;
+    }
+
+    @Override
+    public DowngradeInfo downgradeInfo() {
+        return downgradeInfo;
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    /** Adds a member, or replaces the one of that id. */
+    void put(Member member) {
+        put(member, seatOf(member.getID()));
+    }
+
+    /** The same, in this seat. */
+    void put(Member member, Seat seat) {
+        put(member, seat, member.getID());
+    }
+
+    private void put(Member member, Seat seat, long insteadOf) {
+        seat(member.getID(), seat);
+        backend.put(Bucket.MEMBERS, Rows.hex(member.getID()), MemberJson.member(member, seat));
+        var others = without(insteadOf);
+        others.add(member);
+        replaceAndStore(others);
+    }
+
+    /** Removes a member for ever (spec H-7). */
+    void remove(long memberId) {
+        markRemoved(memberId);
+        replaceAndStore(without(memberId));
+    }
+
+    /** Removes one member and adds another. {@link #all} has exactly one of the two at all times. */
+    void replace(long memberId, Member successor, Seat seat) {
+        markRemoved(memberId);
+        put(successor, seat, memberId);
+    }
+
+    private void markRemoved(long memberId) {
+        backend.delete(Bucket.MEMBERS, Rows.hex(memberId));
+        backend.put(Bucket.MEMBERS_REMOVED, Rows.hex(memberId), REMOVED);
+        removed.add(memberId);
+        seat(memberId, Seat.PLAIN);
+    }
+
+    /**
+     * @throws IllegalStateException if this server does not know that version and must not apply what follows in the log
+     */
+    void setVersion(ServerVersion decided) {
+        version = understood(decided);
+        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, Rows.ascii(decided.toString()));
+        storeStorageVersion();
+    }
+
+    /** The storage version is that of the cluster, from 3.6 on (spec FM-68). */
+    private void storeStorageVersion() {
+        var told = clusterVersion();
+        if (told != null && ServerVersion.parse(told).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
+            storageVersion = told;
+            backend.put(Bucket.META, STORAGE_VERSION, Rows.ascii(told));
+        } else if (storageVersion != null) {
+            storageVersion = null;
+            backend.delete(Bucket.META, STORAGE_VERSION);
+        }
+    }
+
+    void setDowngradeInfo(DowngradeInfo info) {
+        downgradeInfo = info;
+        backend.put(Bucket.CLUSTER, DOWNGRADE, MemberJson.downgrade(info));
+        storeStorageVersion();
+    }
+
+    /** Spec OP-53. */
+    private ServerVersion understood(ServerVersion decided) {
+        if (own.compareTo(decided) >= 0) return decided;
+        throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
+                + own + " < " + decided + "; " + remedy(decided));
+    }
+
+    private static String remedy(ServerVersion needed) {
+        return "start this member with a release that speaks " + needed.ofEtcd()
+                + (needed.release().isEmpty() ? "" : ", actd " + needed.release() + " or later");
+    }
+
+    /** For an entry that this server can not apply. */
+    IllegalStateException unknown(String what) {
+        var needed = version;
+        return new IllegalStateException("the log holds " + what + ", which this server, " + own + ", does not know; "
+                + (needed == null ? "start this member with a later release" : remedy(needed)));
+    }
+
+    private @Nullable String textRow(Bucket bucket, byte[] key) {
+        var value = backend.get(bucket, key);
+        return value == null ? null : Rows.text(value);
+    }
+
+    private List<Member> without(long memberId) {
+        var others = new ArrayList<>(members);
+        others.removeIf(member -> member.getID() == memberId);
+        return others;
+    }
+
+    private void replaceAndStore(List<Member> changed) {
+        var before = membership;
+        replace(changed);
+        if (!membership.equals(before)) backend.put(Bucket.META, CONF_STATE, MemberJson.confState(membership));
+    }
+
+    private void replace(List<Member> changed) {
+        changed.sort(Comparator.comparing(Member::getID, Long::compareUnsigned));
+        members = List.copyOf(changed);
+        membership = StoredMark.membership(changed, seats);
+    }
+}

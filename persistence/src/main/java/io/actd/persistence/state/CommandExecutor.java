@@ -1,0 +1,113 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.persistence.state.DeferredResponse.Read;
+import java.util.TreeSet;
+
+/** Hands each command to the executor for its kind (spec FM-38). */
+final class CommandExecutor {
+    private final MvccStore store;
+    private final AlarmTable alarms;
+    private final KvExecutor kv;
+    private final TxnExecutor txns;
+    private final LeaseExecutor leases;
+    private final ClusterExecutor cluster;
+    private final LeaseBook leaseBook;
+    private final AuthTable rights;
+    private final AuthExecutor auth;
+    private final Headers headers;
+
+    CommandExecutor(
+            MvccStore store,
+            LeaseTable leases,
+            AlarmTable alarms,
+            ClusterTable members,
+            ClusterExecutor cluster,
+            AuthTable rights,
+            AuthExecutor auth,
+            Headers headers,
+            long minLeaseTtlSeconds) {
+        this.store = store;
+        this.alarms = alarms;
+        this.cluster = cluster;
+        this.leaseBook = leases;
+        this.rights = rights;
+        this.auth = auth;
+        this.headers = headers;
+        this.kv = new KvExecutor(store, leases, headers);
+        this.txns = new TxnExecutor(store, leases, kv, headers);
+        this.leases = new LeaseExecutor(store, leases, headers, members, minLeaseTtlSeconds);
+    }
+
+    TxnExecutor txns() {
+        return txns;
+    }
+
+    /** @throws IllegalStateException if this server does not know the command, or not all of it */
+    Done execute(InternalRaftRequest command) {
+        if (!command.getUnknownFields().asMap().isEmpty()) throw unknown(command);
+        var forbidden = alarms.refusal(command);
+        if (forbidden == null && rights.now().enabled())
+            forbidden = checks(command.getHeader()).check(command);
+        if (forbidden != null) return Done.refused(forbidden);
+        if (command.hasPut()) return kv.put(command.getPut());
+        if (command.hasTxn()) return txns.write(command.getTxn());
+        if (command.hasDeleteRange()) return kv.deleteRange(command.getDeleteRange());
+        if (command.hasCompaction()) return kv.compact(command.getCompaction());
+        if (command.hasLeaseGrant())
+            return leases.grant(command.getLeaseGrant(), command.getHeader().getID());
+        if (command.hasLeaseRevoke()) return leases.revoke(command.getLeaseRevoke(), command.getLeaseGrantIdsList());
+        if (command.hasLeaseCheckpoint())
+            return leases.checkpoint(command.getLeaseCheckpoint(), command.getLeaseGrantIdsList());
+        if (command.hasAlarm()) return alarms.execute(command.getAlarm(), headers, store);
+        if (command.hasClusterMemberAttrSet()) return cluster.publish(command.getClusterMemberAttrSet());
+        if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
+        if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());
+        // Only very old versions of etcd put a read into the log. No client of actd waits for its key-values.
+        if (command.hasRange()) return Done.answered(RangeResponse.getDefaultInstance());
+        var done = auth.execute(command);
+        if (done == null) throw unknown(command);
+        return done;
+    }
+
+    private AuthChecks checks(RequestHeader header) {
+        var who = new Identity(header.getUsername(), header.getAuthRevision());
+        return new AuthChecks(rights.now(), who, leaseBook);
+    }
+
+    Outcome range(RangeRequest request) {
+        var range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
+        if (result.refusal() != null) return Outcome.refused(result.refusal());
+        return Outcome.ok(RangeAssembler.assemble(request, result)
+                .setHeader(headers.at(result.storeRevision()))
+                .build());
+    }
+
+    /** As {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not available. */
+    DeferredResponse deferredRange(RangeRequest request) {
+        long revision = store.revision();
+        var refusal = store.refusalAt(request.getRevision());
+        if (refusal != null) throw new RequestException(refusal);
+        store.operations().read(1);
+        var reads = new DeferredResponse.Builder();
+        reads.add(Read.of(request, ReadRevision.of(revision)));
+        long header = Math.max(revision, request.getRevision());
+        return reads.build(
+                store, RangeResponse.newBuilder().setHeader(headers.at(header)).build());
+    }
+
+    private IllegalStateException unknown(InternalRaftRequest command) {
+        var fields = new TreeSet<>(command.getUnknownFields().asMap().keySet());
+        for (var field : command.getAllFields().keySet()) fields.add(field.getNumber());
+        return cluster.unknown("a command with the fields " + fields);
+    }
+}

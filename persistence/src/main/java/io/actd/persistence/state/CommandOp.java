@@ -1,0 +1,36 @@
+package io.actd.persistence.state;
+
+import io.actd.protocol.api.InternalRaftRequest;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
+/** The names of commands in metrics (spec operations.md §8.1, etcd_server_apply_duration_seconds). */
+final class CommandOp {
+    private CommandOp() {}
+
+    static String of(InternalRaftRequest command) {
+        if (command.hasPut()) return "Put";
+        if (command.hasTxn()) return "Txn";
+        if (command.hasDeleteRange()) return "DeleteRange";
+        if (command.hasCompaction()) return "Compaction";
+        if (command.hasLeaseGrant()) return "LeaseGrant";
+        if (command.hasLeaseRevoke()) return "LeaseRevoke";
+        if (command.hasLeaseCheckpoint()) return "LeaseCheckpoint";
+        if (command.hasAlarm()) return "Alarm";
+        if (command.hasClusterMemberAttrSet()) return "ClusterMemberAttrSet";
+        if (command.hasClusterVersionSet()) return "ClusterVersionSet";
+        if (command.hasDowngradeInfoSet()) return "DowngradeInfoSet";
+        return about(command);
+    }
+
+    /** Commands about users are called as their fields are, {@code auth_user_add} for example {@code AuthUserAdd}. */
+    private static String about(InternalRaftRequest command) {
+        for (var field : command.getAllFields().keySet()) {
+            if (!field.getName().startsWith("auth")) continue;
+            return Arrays.stream(field.getName().split("_"))
+                    .map(word -> Character.toUpperCase(word.charAt(0)) + word.substring(1))
+                    .collect(Collectors.joining());
+        }
+        return "unknown";
+    }
+}

@@ -1,0 +1,95 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.wal.ConfChange;
+import java.util.List;
+
+/** Builds and reads conf change entries with their JSON contexts (spec FM-19, FM-20). */
+public final class ConfChanges {
+    private ConfChanges() {}
+
+    /** The bootstrap entry of one initial member; no request waits for it. */
+    public static byte[] bootstrap(Member member) {
+        return add(0, member);
+    }
+
+    /** Adds a voter, or a learner if the member says so. */
+    public static byte[] add(long requestId, Member member) {
+        return add(requestId, member, 0);
+    }
+
+    /** As {@link #add(long, Member)}; refused when applied if there are so many learners already. */
+    public static byte[] add(long requestId, Member member, int maxLearners) {
+        boolean learner = member.getIsLearner();
+        var context = new MemberJson.Context(member, false, learner ? maxLearners : 0);
+        var type = learner ? ConfChange.Type.AddLearnerNode : ConfChange.Type.AddNode;
+        return encode(requestId, type, member.getID(), MemberJson.context(context));
+    }
+
+    /**
+     * Removes the member whose disk was lost and adds another one in its place, in one step.
+     *
+     * @param heir a learner with the name and the peer URLs of the lost member; its id is the identity of its disk
+     */
+    public static byte[] replace(long requestId, long lost, Member heir) {
+        var context = new MemberJson.Context(heir, false, 0, lost, 0);
+        return encode(requestId, ConfChange.Type.AddLearnerNode, heir.getID(), MemberJson.context(context));
+    }
+
+    /** Names the first disk of a member that was added; only from then on does it take part. */
+    public static byte[] bind(long requestId, long memberId, long disk) {
+        var member = Member.newBuilder().setID(memberId).build();
+        var context = new MemberJson.Context(member, false, 0, 0, disk);
+        return encode(requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(context));
+    }
+
+    /** Makes a learner a voter. */
+    public static byte[] promote(long requestId, long memberId) {
+        var member = Member.newBuilder().setID(memberId).build();
+        return encode(
+                requestId,
+                ConfChange.Type.AddNode,
+                memberId,
+                MemberJson.context(new MemberJson.Context(member, true, 0)));
+    }
+
+    /** Gives a member other peer URLs. */
+    public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
+        var member =
+                Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
+        return encode(
+                requestId,
+                ConfChange.Type.UpdateNode,
+                memberId,
+                MemberJson.context(new MemberJson.Context(member, false, 0)));
+    }
+
+    /** Removes a member, for ever. */
+    public static byte[] remove(long requestId, long memberId) {
+        return encode(requestId, ConfChange.Type.RemoveNode, memberId, new byte[0]);
+    }
+
+    /** Whether this is an entry of {@link #replace}. */
+    public static boolean isReplacement(byte[] data) {
+        var context = parse(data).getContext();
+        return !context.isEmpty() && MemberJson.context(context.toByteArray()).replaces() != 0;
+    }
+
+    /** @throws IllegalArgumentException if these are not the bytes of a conf change */
+    public static ConfChange parse(byte[] data) {
+        try {
+            return ConfChange.parseFrom(data);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not a conf change: " + data.length + " bytes", e);
+        }
+    }
+
+    /** Every scalar is written, zero included (spec FM-3). */
+    private static byte[] encode(long requestId, ConfChange.Type type, long memberId, byte[] context) {
+        var change = ConfChange.newBuilder().setId(requestId).setType(type).setNodeId(memberId);
+        if (context.length > 0) change.setContext(ByteString.copyFrom(context));
+        return change.build().toByteArray();
+    }
+}

@@ -1,0 +1,115 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.protocol.api.RangeRequest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Range, Put, DeleteRange or Txn response whose key-values are still in the store. Its size depends only on the request. Every
+ * member creates it when it applies a command; only the member whose client waits reads it.
+ */
+public final class DeferredResponse {
+    /** Up to this {@link MvccStore.ReadCost cost}, a response is built in memory, on a thread that other requests need too. */
+    private static final long SMALL_BYTES = 512 << 10;
+
+    /** The source of the key-values of one operation. Previous key-values are a range at the point before the change. */
+    record Read(RangeRequest request, ReadRevision revision) {
+        static Read previous(ByteString key, ByteString rangeEnd, ReadRevision beforeChange) {
+            return new Read(
+                    RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).build(), beforeChange);
+        }
+
+        /** @param present where the request reads unless it names a revision */
+        static Read of(RangeRequest request, ReadRevision present) {
+            return new Read(request, request.getRevision() > 0 ? ReadRevision.of(request.getRevision()) : present);
+        }
+
+        KeyRange range() {
+            return KeyRange.of(request.getKey(), request.getRangeEnd());
+        }
+    }
+
+    /** Whether the reads cost at most {@link #SMALL_BYTES} together, apart from the first single key. Visits a bounded part of the index. */
+    static boolean isSmall(MvccStore store, List<? extends @Nullable Read> reads) {
+        long left = SMALL_BYTES;
+        boolean singleKey = false;
+        for (var read : reads) {
+            if (read == null || read.request().getCountOnly()) continue;
+            if (!singleKey && read.range().isSingle()) {
+                singleKey = true;
+                continue;
+            }
+            left -= store.readCost(read.range(), read.revision(), RangeAssembler.fetchLimit(read.request()), left)
+                    .bytes();
+            if (left < 0) return false;
+        }
+        return true;
+    }
+
+    /** Collects one entry for each Range, Put and DeleteRange of a request, in the order in which they run. */
+    static final class Builder {
+        private final List<@Nullable Read> reads = new ArrayList<>(1);
+        private int count;
+
+        /** @param read null if the response of this operation has no key-values */
+        void add(@Nullable Read read) {
+            reads.add(read);
+            if (read != null) count++;
+        }
+
+        /** The number of operations that return key-values. */
+        int count() {
+            return count;
+        }
+
+        DeferredResponse build(MvccStore store, Message skeleton) {
+            return new DeferredResponse(store, skeleton, Collections.unmodifiableList(reads));
+        }
+    }
+
+    private final MvccStore store;
+    private final Message skeleton;
+    private final List<@Nullable Read> reads;
+
+    private DeferredResponse(MvccStore store, Message skeleton, List<@Nullable Read> reads) {
+        this.store = store;
+        this.skeleton = skeleton;
+        this.reads = reads;
+    }
+
+    /**
+     * Keeps the revisions of the response from being compacted, and returns its reader, which must be closed. Reads nothing yet.
+     * For a write, call it before the next entry is applied, which may be a compaction.
+     *
+     * @param memory the share from which the reader takes its memory
+     * @throws io.actd.protocol.RequestException if the share is exhausted
+     * @throws io.actd.persistence.mvcc.ReadOvertaken if a compaction has been accepted above one of its revisions
+     */
+    public ResponseReader open(Memory.Share memory) {
+        long oldest = Long.MAX_VALUE;
+        for (var read : reads) {
+            if (read != null) oldest = Math.min(oldest, read.revision().complete());
+        }
+        return new ResponseReader(store, oldest, skeleton, reads, memory);
+    }
+
+    /** Whether the response is small enough for {@link #readAll}. */
+    public boolean isSmall() {
+        return isSmall(store, reads);
+    }
+
+    /** Reads the whole response into memory without a limit, so only for one that is known to be small. Blocking I/O. */
+    public Message readAll() {
+        try (var reader = open(Memory.unlimited())) {
+            return reader.readAll();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.CompactionResponse;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.persistence.state.DeferredResponse.Read;
+import org.jspecify.annotations.Nullable;
+
+/** Executes puts, deletes and compactions (spec store.md), also the ones inside a txn. Writer thread. */
+final class KvExecutor {
+    private final MvccStore store;
+    private final LeaseTable leases;
+    private final Headers headers;
+
+    KvExecutor(MvccStore store, LeaseTable leases, Headers headers) {
+        this.store = store;
+        this.leases = leases;
+        this.headers = headers;
+    }
+
+    Done put(PutRequest request) {
+        // The lease is looked at before the key (spec P-7).
+        if (request.getLease() != 0 && !leases.exists(request.getLease())) {
+            return Done.refused(Refusal.LEASE_NOT_FOUND); // spec P-2
+        }
+        var txn = store.write();
+        var previous = previous(txn, request);
+        if (previous == null && (request.getIgnoreValue() || request.getIgnoreLease())) {
+            txn.end();
+            return Done.refused(Refusal.KEY_NOT_FOUND); // spec P-5, P-6
+        }
+        var reads = new DeferredResponse.Builder();
+        put(txn, request, previous, reads);
+        var events = end(txn, reads);
+        var response = PutResponse.newBuilder().setHeader(headers.at(store.revision()));
+        return Done.wrote(response.build(), events).with(reads, store);
+    }
+
+    Done deleteRange(DeleteRangeRequest request) {
+        var txn = store.write();
+        var reads = new DeferredResponse.Builder();
+        var response = deleteRange(txn, request, reads);
+        var events = end(txn, reads);
+        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events)
+                .with(reads, store);
+    }
+
+    Done compact(CompactionRequest request) {
+        var refusal = store.compact(request.getRevision());
+        if (refusal != null) return Done.refused(refusal);
+        var response = CompactionResponse.newBuilder().setHeader(headers.at(store.revision()));
+        return Done.answered(response.build()).withCompaction();
+    }
+
+    /** A put inside a write whose checks have passed. */
+    void putIn(WriteTxn txn, PutRequest request, DeferredResponse.Builder reads) {
+        put(txn, request, previous(txn, request), reads);
+    }
+
+    /** The response lacks its header and its key-values. */
+    DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, DeferredResponse.Builder reads) {
+        // spec D-2
+        reads.add(request.getPrevKv() ? Read.previous(request.getKey(), request.getRangeEnd(), txn.position()) : null);
+        long deleted = txn.delete(KeyRange.of(request.getKey(), request.getRangeEnd()), leases::detach); // spec D-4
+        return DeleteRangeResponse.newBuilder().setDeleted(deleted);
+    }
+
+    /** As {@link #end(WriteTxn)}, for a write whose response needs these reads. */
+    static @Nullable RevisionEvents end(WriteTxn txn, DeferredResponse.Builder reads) {
+        txn.countRanges(reads.count());
+        return end(txn);
+    }
+
+    /** Ends a write; null if it changed nothing. */
+    static @Nullable RevisionEvents end(WriteTxn txn) {
+        boolean changed = txn.changed();
+        var events = txn.events();
+        long revision = txn.end();
+        if (!changed) return null;
+        return events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events);
+    }
+
+    private static @Nullable KeyValue previous(WriteTxn txn, PutRequest request) {
+        return request.getIgnoreValue() || request.getIgnoreLease() ? txn.get(request.getKey()) : null;
+    }
+
+    private void put(WriteTxn txn, PutRequest request, @Nullable KeyValue previous, DeferredResponse.Builder reads) {
+        var key = request.getKey();
+        var value = request.getValue();
+        long lease = request.getLease();
+        if (previous != null) {
+            if (request.getIgnoreValue()) value = previous.getValue();
+            if (request.getIgnoreLease()) lease = previous.getLease();
+        }
+        reads.add(request.getPrevKv() ? Read.previous(key, ByteString.EMPTY, txn.position()) : null); // spec P-4
+        txn.put(key, value, lease);
+        leases.attach(key, lease); // spec P-3, L-9
+    }
+}

@@ -1,0 +1,96 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.LeaseCheckpoint;
+import io.actd.protocol.api.LeaseCheckpointRequest;
+import io.actd.protocol.api.LeaseCheckpointResponse;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseRevokeResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Executes lease commands (spec leases.md). */
+final class LeaseExecutor {
+    /** Spec L-2. */
+    private static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+    private final MvccStore store;
+    private final LeaseTable leases;
+    private final Headers headers;
+    private final MemberTable cluster;
+    private final long ownMinTtlSeconds;
+
+    /** @param ownMinTtlSeconds the limit for commands that do not carry one */
+    LeaseExecutor(MvccStore store, LeaseTable leases, Headers headers, MemberTable cluster, long ownMinTtlSeconds) {
+        this.store = store;
+        this.leases = leases;
+        this.headers = headers;
+        this.cluster = cluster;
+        this.ownMinTtlSeconds = ownMinTtlSeconds;
+    }
+
+    /** The proposer chose the id and the life (spec L-2); id 0 means none and can not be granted. */
+    Done grant(LeaseGrantRequest request, long requestId) {
+        long leaseId = request.getID();
+        if (leaseId == 0) return Done.refused(Refusal.LEASE_NOT_FOUND);
+        if (request.getTTL() > MAX_TTL_SECONDS) return Done.refused(Refusal.LEASE_TTL_TOO_LARGE);
+        if (leases.exists(leaseId)) return Done.refused(Refusal.LEASE_EXISTS);
+        long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : ownMinTtlSeconds, request.getTTL());
+        long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) ? requestId : 0;
+        leases.grant(leaseId, ttlSeconds, grantId);
+        var response = LeaseGrantResponse.newBuilder()
+                .setHeader(headers.at(store.revision()))
+                .setID(leaseId)
+                .setTTL(ttlSeconds);
+        return Done.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+    }
+
+    /** Deletes the keys at one revision in ascending order, then the lease (spec L-4, R-10). */
+    Done revoke(LeaseRevokeRequest request, List<Long> grantIds) {
+        long leaseId = request.getID();
+        if (!exists(leaseId, grantIds, 0)) return Done.refused(Refusal.LEASE_NOT_FOUND);
+        var keys = leases.keysOf(leaseId);
+        RevisionEvents events = null;
+        if (keys.iterator().hasNext()) {
+            var txn = store.write();
+            for (ByteString key : keys) {
+                txn.delete(KeyRange.of(key, ByteString.EMPTY));
+                leases.detach(key);
+            }
+            events = KvExecutor.end(txn);
+        }
+        leases.remove(leaseId);
+        var response = LeaseRevokeResponse.newBuilder().setHeader(headers.at(store.revision()));
+        return Done.wrote(response.build(), events).with(new LeaseChange.Revoked(leaseId));
+    }
+
+    /** Unknown leases are passed over: they were revoked while the checkpoint was on its way. */
+    Done checkpoint(LeaseCheckpointRequest request, List<Long> grantIds) {
+        var changes = new ArrayList<LeaseChange>();
+        for (int i = 0; i < request.getCheckpointsCount(); i++) {
+            LeaseCheckpoint checkpoint = request.getCheckpoints(i);
+            if (exists(checkpoint.getID(), grantIds, i)
+                    && leases.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL())) {
+                changes.add(new LeaseChange.Checkpointed(checkpoint.getID(), checkpoint.getRemainingTTL()));
+            }
+        }
+        var response = LeaseCheckpointResponse.newBuilder().setHeader(headers.at(store.revision()));
+        return Done.answered(response.build()).with(List.copyOf(changes));
+    }
+
+    /**
+     * Whether the lease exists and is the one that the command means. A client may revoke a lease and grant the same ID again while
+     * the leader's expiry or checkpoint of the old lease is on its way into the log.
+     */
+    private boolean exists(long leaseId, List<Long> grantIds, int position) {
+        var lease = leases.find(leaseId);
+        return lease != null && (grantIds.isEmpty() || grantIds.get(position) == lease.grantId());
+    }
+}

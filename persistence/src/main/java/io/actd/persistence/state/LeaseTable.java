@@ -1,0 +1,151 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.mvcc.PackedKeyMap;
+import io.actd.protocol.lease.Lease;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leases and the keys on them. Leases are rows of bucket lease (spec FM-69); their keys are known only from the pairs themselves
+ * (spec L-18). Changed by the writer thread, readable from any.
+ */
+final class LeaseTable implements LeaseBook {
+    private static final class Holder {
+        final long leaseId;
+        final long ttlSeconds;
+        final long grantId;
+        volatile long remainingSeconds;
+
+        Holder(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
+            this.leaseId = leaseId;
+            this.ttlSeconds = ttlSeconds;
+            this.grantId = grantId;
+            this.remainingSeconds = remainingSeconds;
+        }
+
+        LeaseInfo info() {
+            return new LeaseInfo(leaseId, ttlSeconds, remainingSeconds, grantId);
+        }
+    }
+
+    private final BufferedBackend backend;
+    private final ConcurrentMap<Long, Holder> leases = new ConcurrentHashMap<>();
+    /** The lease of each key that has one (spec L-9). */
+    private final PackedKeyMap leaseByKey = new PackedKeyMap();
+    /** The same as a set of lease IDs, each followed by a key. */
+    private final PackedKeyMap keysByLease = new PackedKeyMap();
+
+    private LeaseTable(BufferedBackend backend) {
+        this.backend = backend;
+    }
+
+    /** Reads the stored leases; the caller attaches their keys while it loads the pairs. */
+    static LeaseTable load(BufferedBackend backend) {
+        var table = new LeaseTable(backend);
+        Rows.each(backend, Bucket.LEASE, (key, value) -> {
+            var row = Rows.parse(Lease.parser(), value, Bucket.LEASE);
+            table.leases.put(
+                    row.getID(), new Holder(row.getID(), row.getTTL(), row.getRemainingTTL(), row.getGrantId()));
+        });
+        return table;
+    }
+
+    @Override
+    public @Nullable LeaseInfo find(long leaseId) {
+        var holder = leases.get(leaseId);
+        return holder == null ? null : holder.info();
+    }
+
+    @Override
+    public int count() {
+        return leases.size();
+    }
+
+    @Override
+    public List<LeaseInfo> all() {
+        var all = new ArrayList<LeaseInfo>();
+        for (Holder holder : leases.values()) all.add(holder.info());
+        all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
+        return all;
+    }
+
+    @Override
+    public Iterable<ByteString> keysOf(long leaseId) {
+        var prefix = attachment(leaseId, ByteString.EMPTY);
+        return () -> Stream.iterate(
+                        keysByLease.ceilingKey(prefix),
+                        found -> found != null && Arrays.equals(found, 0, Long.BYTES, prefix, 0, Long.BYTES),
+                        found -> keysByLease.ceilingKey(Arrays.copyOf(found, found.length + 1)))
+                .map(found -> ByteString.copyFrom(found, Long.BYTES, found.length - Long.BYTES))
+                .iterator();
+    }
+
+    /** An estimate of the heap that leases and their keys take on a leader, in bytes. */
+    long heapBytes() {
+        return HeapCost.LEASE_BYTES * leases.size() + leaseByKey.heapBytes() + keysByLease.heapBytes();
+    }
+
+    boolean exists(long leaseId) {
+        return leases.containsKey(leaseId);
+    }
+
+    void grant(long leaseId, long ttlSeconds, long grantId) {
+        store(new Holder(leaseId, ttlSeconds, 0, grantId));
+    }
+
+    /** Records how much life is left; 0 clears that (spec L-7). False if there is no such lease. */
+    boolean checkpoint(long leaseId, long remainingSeconds) {
+        var holder = leases.get(leaseId);
+        if (holder == null) return false;
+        holder.remainingSeconds = remainingSeconds;
+        store(holder);
+        return true;
+    }
+
+    /** Forgets a lease whose keys are deleted already. */
+    void remove(long leaseId) {
+        leases.remove(leaseId);
+        backend.delete(Bucket.LEASE, Rows.uint64(leaseId));
+    }
+
+    /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
+    void attach(ByteString key, long leaseId) {
+        long next = leaseId != 0 && exists(leaseId) ? leaseId : 0;
+        if (next == 0 && leaseByKey.size() == 0) return; // the usual case: no lease in use
+        long previous = leaseByKey.put(key.toByteArray(), next);
+        if (previous == next) return;
+        if (previous != 0) keysByLease.put(attachment(previous, key), 0);
+        if (next != 0) keysByLease.put(attachment(next, key), 1);
+    }
+
+    void detach(ByteString key) {
+        attach(key, 0);
+    }
+
+    private static byte[] attachment(long leaseId, ByteString key) {
+        var out = ByteBuffer.allocate(Long.BYTES + key.size()).putLong(leaseId);
+        key.copyTo(out);
+        return out.array();
+    }
+
+    private void store(Holder holder) {
+        leases.put(holder.leaseId, holder);
+        var row = Lease.newBuilder()
+                .setID(holder.leaseId)
+                .setTTL(holder.ttlSeconds)
+                .setRemainingTTL(holder.remainingSeconds)
+                .setGrantId(holder.grantId)
+                .build();
+        backend.put(Bucket.LEASE, Rows.uint64(holder.leaseId), row.toByteArray());
+    }
+}

@@ -1,0 +1,149 @@
+package io.actd.persistence.state;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.actd.protocol.api.DowngradeInfo;
+import io.actd.protocol.api.Member;
+import io.actd.raft.Membership;
+import java.math.BigInteger;
+import java.util.List;
+
+/**
+ * The JSON of etcd for members, contexts of conf changes, conf states and downgrades (spec FM-20, FM-68, FM-72, FM-73).
+ * Ids are unsigned decimal numbers (spec FM-4); keys stand in a fixed order, empty ones are left out.
+ */
+final class MemberJson {
+    /**
+     * @param promote whether a learner is to become a voter; then nothing but the id counts
+     * @param maxLearners how many there may be with this one, by the flags of the member that adds it; 0: not said
+     * @param replaces the member whose disk was lost and whose place this one takes; 0: none
+     * @param disk the first disk of a member that was added; 0: none is told
+     */
+    record Context(Member member, boolean promote, int maxLearners, long replaces, long disk) {
+        Context(Member member, boolean promote, int maxLearners) {
+            this(member, promote, maxLearners, 0, 0);
+        }
+    }
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private MemberJson() {}
+
+    static byte[] context(Context context) {
+        var json = toJson(context.member);
+        if (context.promote) json.put("isPromote", true);
+        if (context.maxLearners > 0) json.put("maxLearners", context.maxLearners);
+        if (context.replaces != 0) json.put("replaces", unsigned(context.replaces));
+        if (context.disk != 0) json.put("disk", unsigned(context.disk));
+        return encode(json);
+    }
+
+    static Context context(byte[] text) {
+        var json = parse(Rows.text(text));
+        return new Context(
+                member(json),
+                json.path("isPromote").asBoolean(),
+                json.path("maxLearners").asInt(),
+                id(json, "replaces"),
+                id(json, "disk"));
+    }
+
+    static byte[] member(Member member, Seat seat) {
+        var json = toJson(member);
+        if (seat.disk() != null) json.put("disk", unsigned(seat.disk()));
+        if (seat.toVote()) json.put("toVote", true);
+        return encode(json);
+    }
+
+    static Seat seat(byte[] text) {
+        var json = parse(Rows.text(text));
+        return new Seat(
+                json.has("disk") ? id(json, "disk") : null, json.path("toVote").asBoolean());
+    }
+
+    static Member member(byte[] text) {
+        return member(parse(Rows.text(text)));
+    }
+
+    /** Name and client URLs of the text, nothing else (spec FM-42). */
+    static Member attributes(String text) {
+        return attributes(parse(text)).build();
+    }
+
+    static byte[] confState(Membership membership) {
+        var json = JSON.createObjectNode();
+        for (long id : membership.voters()) json.withArrayProperty("voters").add(unsigned(id));
+        for (long id : membership.learners()) json.withArrayProperty("learners").add(unsigned(id));
+        return encode(json.put("auto_leave", false));
+    }
+
+    static byte[] downgrade(DowngradeInfo downgrade) {
+        return encode(JSON.createObjectNode()
+                .put("target-version", downgrade.getTargetVersion())
+                .put("enabled", downgrade.getEnabled()));
+    }
+
+    static DowngradeInfo downgrade(byte[] text) {
+        var json = parse(Rows.text(text));
+        return DowngradeInfo.newBuilder()
+                .setTargetVersion(json.path("target-version").asText(""))
+                .setEnabled(json.path("enabled").asBoolean())
+                .build();
+    }
+
+    private static ObjectNode toJson(Member member) {
+        var json = JSON.createObjectNode().put("id", unsigned(member.getID()));
+        if (member.getPeerURLsCount() == 0) json.putNull("peerURLs");
+        for (var url : member.getPeerURLsList())
+            json.withArrayProperty("peerURLs").add(url);
+        if (member.getIsLearner()) json.put("isLearner", true);
+        if (!member.getName().isEmpty()) json.put("name", member.getName());
+        for (var url : member.getClientURLsList())
+            json.withArrayProperty("clientURLs").add(url);
+        return json;
+    }
+
+    private static Member member(JsonNode json) {
+        if (!json.has("id")) throw new IllegalArgumentException("a member without id");
+        return attributes(json)
+                .setID(id(json, "id"))
+                .addAllPeerURLs(strings(json.path("peerURLs")))
+                .setIsLearner(json.path("isLearner").asBoolean())
+                .build();
+    }
+
+    private static Member.Builder attributes(JsonNode json) {
+        return Member.newBuilder()
+                .setName(json.path("name").asText(""))
+                .addAllClientURLs(strings(json.path("clientURLs")));
+    }
+
+    private static BigInteger unsigned(long id) {
+        return new BigInteger(Long.toUnsignedString(id));
+    }
+
+    /** 0 if there is none. */
+    private static long id(JsonNode json, String name) {
+        return Long.parseUnsignedLong(json.path(name).asText("0"));
+    }
+
+    private static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static byte[] encode(JsonNode json) {
+        return Rows.ascii(json.toString());
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the text is a JSON object. */
+    private static JsonNode parse(String text) {
+        try {
+            if (JSON.readTree(text) instanceof ObjectNode json) return json;
+            throw new IllegalArgumentException("not a JSON object");
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.CodedOutputStream;
+import io.actd.persistence.environment.Memory;
+import io.actd.raft.invariant.Invariant;
+import io.actd.persistence.mvcc.PagedRange;
+import io.actd.persistence.mvcc.RangeResult;
+import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeRequest.SortOrder;
+import io.actd.protocol.api.RangeRequest.SortTarget;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.mvcc.KeyValue;
+import io.actd.persistence.state.DeferredResponse.Read;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key-values of one operation, filtered, sorted and limited (spec RG-6 to RG-13). It knows their total length before it returns
+ * the first, because protobuf and gRPC send lengths first. Used by a {@link ResponseReader}, and fails as that does.
+ */
+final class RangeScan {
+    /** Heap that a decoded key-value takes besides its bytes. */
+    private static final int KEY_VALUE_BYTES = 200;
+
+    /**
+     * Some key-values.
+     *
+     * @param rows each an encoded {@link KeyValue}
+     * @param storedBytes what was read for them, including key-values that a filter dropped
+     */
+    record Page(List<byte[]> rows, long storedBytes) {}
+
+    private final RangeRequest request;
+    private final long limit;
+    private final PagedRange pages;
+    /** The whole result, if it is not in the order of the keys. */
+    private @Nullable Iterator<KeyValue> sorted;
+
+    private final long count;
+    private long remaining;
+    private long fieldBytes;
+    private int maxRowBytes;
+    private boolean more;
+
+    /** @param memory grows by the key-values that must be held for sorting */
+    RangeScan(ReadTxn txn, Read read, Memory.Reservation memory) {
+        this.request = read.request();
+        this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        boolean sorts = RangeAssembler.sortsPairs(request) && !read.range().isSingle();
+        boolean descending = !sorts && request.getSortOrder() == SortOrder.DESCEND;
+        this.pages = txn.range(read.range(), read.revision(), descending);
+        this.count = pages.count();
+        if (request.getCountOnly()) return; // spec RG-8
+        if (sorts) sort(memory);
+        else if (isAsStored()) measureIndex();
+        else measureRows(txn.range(read.range(), read.revision(), descending));
+    }
+
+    private boolean isAsStored() {
+        return !RangeAssembler.hasFilters(request) && !request.getKeysOnly();
+    }
+
+    private void measureIndex() {
+        var size = pages.size(limit);
+        remaining = size.keyValues();
+        fieldBytes = size.fieldBytes();
+        maxRowBytes = size.maxRowBytes();
+        more = count > remaining;
+    }
+
+    private void measureRows(PagedRange ahead) {
+        for (var page = ahead.next(ResponseReader.PART_BYTES);
+                !page.isEmpty();
+                page = ahead.next(ResponseReader.PART_BYTES)) {
+            for (var keyValue : RangeAssembler.selected(request, page)) {
+                more = remaining == limit;
+                if (more) return;
+                add(keyValue);
+            }
+        }
+    }
+
+    private void add(KeyValue keyValue) {
+        remaining++;
+        fieldBytes += CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, keyValue);
+        maxRowBytes = Math.max(maxRowBytes, keyValue.getSerializedSize());
+    }
+
+    /** Holds about twice the key-values that the limit asks for. */
+    private void sort(Memory.Reservation memory) {
+        long before = memory.bytes();
+        var withSortTarget = request.getSortTarget() == SortTarget.VALUE
+                ? request.toBuilder().clearKeysOnly().build()
+                : request;
+        List<KeyValue> kept = new ArrayList<>();
+        long keptBytes = 0;
+        for (var page = pages.next(ResponseReader.PART_BYTES);
+                !page.isEmpty();
+                page = pages.next(ResponseReader.PART_BYTES)) {
+            for (var keyValue : RangeAssembler.selected(withSortTarget, page)) {
+                kept.add(keyValue);
+                keptBytes += heapBytes(keyValue);
+            }
+            if (kept.size() / 2 > limit) {
+                // One more than the limit shows that there are more.
+                kept = new ArrayList<>(RangeAssembler.sorted(request, kept).subList(0, (int) limit + 1));
+                keptBytes = kept.stream().mapToLong(RangeScan::heapBytes).sum();
+            }
+            if (!memory.tryResize(before + keptBytes)) throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+        }
+        var response = RangeAssembler.assemble(request, new RangeResult(null, 0, count, kept))
+                .build();
+        response.getKvsList().forEach(this::add);
+        more = response.getMore();
+        sorted = response.getKvsList().iterator();
+    }
+
+    private static long heapBytes(KeyValue keyValue) {
+        return (long) keyValue.getSerializedSize() + KEY_VALUE_BYTES;
+    }
+
+    /** Keys in the range, whatever the limit and the filters (spec RG-7). */
+    long count() {
+        return count;
+    }
+
+    /** Whether the limit cuts the result short. */
+    boolean more() {
+        return more;
+    }
+
+    /** Length of the result as a repeated protobuf field with a tag of one byte. */
+    long fieldBytes() {
+        return fieldBytes;
+    }
+
+    /** Length of the largest key-value of the result. */
+    int maxRowBytes() {
+        return maxRowBytes;
+    }
+
+    boolean isFinished() {
+        return remaining == 0;
+    }
+
+    /** Returns the next key-values, up to the one that reaches {@code maxBytes}. */
+    Page next(long maxBytes) {
+        List<byte[]> rows = new ArrayList<>();
+        long bytes = 0;
+        if (sorted != null) {
+            while (bytes < maxBytes && sorted.hasNext()) {
+                rows.add(sorted.next().toByteArray());
+                bytes += rows.getLast().length;
+            }
+        } else if (remaining > 0 && isAsStored()) {
+            rows = pages.nextRows(remaining, maxBytes);
+            for (var row : rows) bytes += row.length;
+        } else if (remaining > 0) {
+            var page = pages.next(maxBytes);
+            for (var keyValue : page) bytes += keyValue.getSerializedSize();
+            for (var keyValue : RangeAssembler.selected(request, page)) {
+                if (rows.size() < remaining) rows.add(keyValue.toByteArray());
+            }
+        }
+        Invariant.check(bytes > 0 || remaining == 0, "range-is-as-long-as-measured", remaining, count);
+        remaining -= rows.size();
+        return new Page(rows, bytes);
+    }
+}

@@ -1,0 +1,231 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.actd.persistence.environment.Memory;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.ReadTxn;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.persistence.state.DeferredResponse.Read;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a {@link DeferredResponse} from the store in parts, whose concatenation is the protobuf encoding of the response. A part
+ * ends behind a field, or behind the length prefix of a nested message. Its memory does not grow with the response, unless a range
+ * is sorted by something other than its keys.
+ *
+ * <p>One thread at a time; {@link #close} on any thread. Reads block, and throw {@link RequestException} if the memory for responses is exhausted,
+ * {@link io.actd.persistence.mvcc.ReadOvertaken} if a compaction could not wait any longer, or
+ * {@link io.actd.persistence.backend.BackendClosed} if the store was replaced or closed.
+ */
+public final class ResponseReader implements AutoCloseable {
+    /** The stored bytes after which a part ends. */
+    static final int PART_BYTES = 128 << 10;
+    /** The parts that a slow client retains: one in its connection and one read ahead, both in base64 if it uses JSON. */
+    private static final int RETAINED_PARTS = 3;
+    /** Heap for one operation of the request, of the response, and of this reader. */
+    private static final int OPERATION_BYTES = 600;
+    /** Twice the depth of a txn, which {@code --max-txn-ops} limits. */
+    private static final int RECURSION_LIMIT = 1000;
+
+    private sealed interface Segment {}
+
+    /** Bytes that are sent as they are. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Encoded(byte[] bytes) implements Segment {}
+
+    /** The elements of a {@code KeyValue} field. */
+    private record KeyValues(int field, RangeScan scan) implements Segment {}
+
+    private final Message skeleton;
+    private final List<@Nullable Read> reads;
+    private final Memory.Reservation memory;
+    private final ReadTxn txn;
+    private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
+    private long sizeBytes = -1;
+    private int maxRowBytes;
+
+    ResponseReader(
+            MvccStore store, long oldestRevision, Message skeleton, List<@Nullable Read> reads, Memory.Share share) {
+        this.skeleton = skeleton;
+        this.reads = reads;
+        this.memory = share.reserve();
+        this.txn = store.read(oldestRevision);
+        long requestBytes = 0;
+        for (var read : reads)
+            requestBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
+        if (!memory.tryResize(requestBytes)) {
+            txn.close();
+            throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+        }
+    }
+
+    /** The response without its key-values, counts and {@code more} flags. */
+    public Message skeleton() {
+        return skeleton;
+    }
+
+    /** Reads the whole response into memory, so it should be {@link DeferredResponse#isSmall small}. */
+    public Message readAll() {
+        measure();
+        var bytes = nextPart(Long.MAX_VALUE);
+        var in = CodedInputStream.newInstance(bytes);
+        in.setRecursionLimit(RECURSION_LIMIT);
+        try {
+            return skeleton.getParserForType().parseFrom(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Reserves the memory for {@link #next}, and returns the length of the whole encoding. That takes a pass over the index, and one
+     * over the key-values of the ranges that are filtered, sorted or {@code keys_only}.
+     */
+    public long prepare() {
+        measure();
+        long partBytes = Math.min(sizeBytes, (long) PART_BYTES + maxRowBytes);
+        if (!memory.tryResize(memory.bytes() + RETAINED_PARTS * partBytes))
+            throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+        return sizeBytes;
+    }
+
+    /** Returns the next part, which may be empty; null at the end. Call {@link #prepare} first. */
+    public byte @Nullable [] next() {
+        return next(PART_BYTES);
+    }
+
+    byte @Nullable [] next(long maxBytes) {
+        return remaining.isEmpty() ? null : nextPart(maxBytes);
+    }
+
+    private void measure() {
+        if (sizeBytes >= 0) throw new IllegalStateException("the response is being read already");
+        var segments = new ArrayList<Segment>();
+        sizeBytes = add(skeleton, reads.iterator(), segments);
+        remaining.addAll(segments);
+    }
+
+    /** Appends the segments of a message in the order of its field numbers, and returns their length. */
+    private long add(Message response, Iterator<@Nullable Read> reads, List<Segment> segments) {
+        if (response instanceof TxnResponse txnResponse) return addTxn(txnResponse, reads, segments);
+        long bytes = addEncoded(response, segments);
+        var read = reads.next();
+        if (read == null) return bytes;
+        var scan = new RangeScan(txn, read, memory);
+        maxRowBytes = Math.max(maxRowBytes, scan.maxRowBytes());
+        segments.add(new KeyValues(keyValuesField(response), scan));
+        bytes += scan.fieldBytes();
+        if (!(response instanceof RangeResponse)) return bytes;
+        return bytes
+                + addEncoded(
+                        RangeResponse.newBuilder()
+                                .setMore(scan.more())
+                                .setCount(scan.count())
+                                .build(),
+                        segments);
+    }
+
+    private static int keyValuesField(Message response) {
+        return switch (response) {
+            case PutResponse put -> PutResponse.PREV_KV_FIELD_NUMBER;
+            case DeleteRangeResponse delete -> DeleteRangeResponse.PREV_KVS_FIELD_NUMBER;
+            default -> RangeResponse.KVS_FIELD_NUMBER;
+        };
+    }
+
+    private long addTxn(TxnResponse response, Iterator<@Nullable Read> reads, List<Segment> segments) {
+        long bytes = addEncoded(response.toBuilder().clearResponses().build(), segments);
+        for (var op : response.getResponsesList()) {
+            int prefixAt = segments.size();
+            segments.add(new Encoded(new byte[0])); // replaced once the length is known
+            int field = op.getResponseCase().getNumber();
+            long inner =
+                    add((Message) op.getField(ResponseOp.getDescriptor().findFieldByNumber(field)), reads, segments);
+            long outer = prefixBytes(field, inner) + inner;
+            var prefix = new byte[prefixBytes(TxnResponse.RESPONSES_FIELD_NUMBER, outer) + prefixBytes(field, inner)];
+            encode(prefix, out -> {
+                out.writeTag(TxnResponse.RESPONSES_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                out.writeUInt64NoTag(outer);
+                out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+                out.writeUInt64NoTag(inner);
+            });
+            segments.set(prefixAt, new Encoded(prefix));
+            bytes += prefix.length + inner;
+        }
+        return bytes;
+    }
+
+    private static int prefixBytes(int field, long length) {
+        return CodedOutputStream.computeUInt64Size(field, length);
+    }
+
+    private static long addEncoded(Message fields, List<Segment> segments) {
+        segments.add(new Encoded(fields.toByteArray()));
+        return fields.getSerializedSize();
+    }
+
+    private byte[] nextPart(long maxBytes) {
+        var pieces = new ArrayList<Encoder>();
+        int length = 0;
+        // Counts stored bytes: a part must also end if a filter drops everything that is read.
+        for (long read = 0; read < maxBytes && !remaining.isEmpty(); ) {
+            switch (remaining.peek()) {
+                case Encoded(var bytes) -> {
+                    pieces.add(out -> out.writeRawBytes(bytes));
+                    length += bytes.length;
+                    read += bytes.length;
+                    remaining.remove();
+                }
+                case KeyValues(int field, var scan) -> {
+                    var page = scan.next(Math.min(PART_BYTES, maxBytes - read));
+                    pieces.add(out -> {
+                        for (var row : page.rows()) out.writeByteArray(field, row);
+                    });
+                    for (var row : page.rows()) length += CodedOutputStream.computeByteArraySize(field, row);
+                    read += page.storedBytes();
+                    if (scan.isFinished()) remaining.remove();
+                }
+            }
+        }
+        var part = new byte[length];
+        encode(part, out -> {
+            for (var piece : pieces) piece.writeTo(out);
+        });
+        return part;
+    }
+
+    private interface Encoder {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
+    private static void encode(byte[] target, Encoder encoder) {
+        var out = CodedOutputStream.newInstance(target);
+        try {
+            encoder.writeTo(out);
+        } catch (IOException e) {
+            throw new IllegalStateException("a part is longer than computed", e);
+        }
+        out.checkNoSpaceLeft();
+    }
+
+    @Override
+    public void close() {
+        txn.close();
+        memory.close();
+    }
+}

@@ -1,0 +1,15 @@
+package io.actd.persistence.wal;
+
+/** Receives the disk operations of the log, on the thread that makes them; must return at once. */
+public interface WalMetrics {
+    WalMetrics NONE = new WalMetrics() {};
+
+    /** One sync of the tail segment that a batch waited for. */
+    default void fsyncNanos(long nanos) {}
+
+    /** One hand-over of a batch to the operating system. */
+    default void writeNanos(long nanos) {}
+
+    /** Bytes of that hand-over, frames included. */
+    default void bytesWritten(long bytes) {}
+}

@@ -1,0 +1,149 @@
+package io.actd.persistence.wal;
+
+import io.actd.protocol.wal.Metadata;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.SnapshotMark;
+import io.actd.persistence.wal.SegmentReader.Found.Good;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the state of a log out of its records, in one pass (spec FM-29, FM-31).
+ *
+ * <p>A mark counts once a hard state says its index is committed; from then on entries up to it are forgotten, so memory
+ * holds little more than the entries behind the last mark. A gap between entries only matters if no mark covers it.
+ */
+final class WalReplay {
+    private enum Expect {
+        CRC,
+        METADATA,
+        ANY
+    }
+
+    private @Nullable WalMetadata metadata;
+    private HardState hardState = HardState.ZERO;
+    private @Nullable SnapshotMark mark;
+    private final List<SnapshotMark> uncommittedMarks = new ArrayList<>();
+    private final Map<Long, Long> termsOfMarks = new HashMap<>();
+    private final List<Entry> entries = new ArrayList<>();
+    private @Nullable WalDamaged gap;
+    private Expect expect = Expect.CRC;
+    private Path path = Path.of("");
+
+    /** Each segment starts with a checksum and the metadata (spec FM-21). */
+    void startSegment(Path segment) {
+        path = segment;
+        expect = Expect.CRC;
+    }
+
+    /** True once the head of the current segment has been seen. */
+    boolean headComplete() {
+        return expect == Expect.ANY;
+    }
+
+    void accept(Good record) throws IOException {
+        var expected = expect;
+        if (expected == Expect.CRC && record.type() != RecordFrame.CRC)
+            throw damaged(record, "no checksum at the head");
+        if (expected == Expect.METADATA && record.type() != RecordFrame.METADATA)
+            throw damaged(record, "no metadata at the head");
+        switch (record.type()) {
+            case RecordFrame.METADATA -> metadata(record);
+            case RecordFrame.ENTRY -> entry(record);
+            case RecordFrame.STATE -> state(record);
+            case RecordFrame.CRC -> {}
+            case RecordFrame.MARK -> mark(record);
+            default -> throw damaged(record, "unknown record type " + record.type());
+        }
+        if (expected != Expect.ANY) expect = expected == Expect.CRC ? Expect.METADATA : Expect.ANY;
+    }
+
+    /** The owner of the log; known once a head is complete. */
+    WalMetadata metadata() {
+        return Objects.requireNonNull(metadata);
+    }
+
+    /** The content of the log, which ends at {@code offset} of the current segment. */
+    WalRecovery finish(long offset) {
+        if (metadata == null) throw new WalDamaged(path, offset, "no metadata");
+        if (mark == null) throw new WalDamaged(path, offset, "no snapshot mark within the committed entries");
+        long firstIndex =
+                entries.isEmpty() ? mark.index() + 1 : entries.getFirst().index();
+        if (firstIndex > mark.index() + 1) {
+            if (gap != null) throw gap;
+            throw new WalDamaged(
+                    path, offset, "entries start at " + firstIndex + ", the last mark is at " + mark.index());
+        }
+        var recovery = new WalRecovery(metadata, hardState, mark, entries);
+        if (hardState.commitIndex() > recovery.lastIndex()) { // spec FM-35
+            throw new WalDamaged(
+                    path,
+                    offset,
+                    "commit index " + hardState.commitIndex() + " is behind the last entry " + recovery.lastIndex());
+        }
+        return recovery;
+    }
+
+    private void metadata(Good record) throws IOException {
+        var message = RecordContent.message(path, record, Metadata.parser());
+        var read = new WalMetadata(message.getNodeID(), message.getClusterID());
+        if (metadata != null && !metadata.equals(read)) throw damaged(record, "metadata differ from those before");
+        metadata = read;
+    }
+
+    private void state(Good record) throws IOException {
+        hardState = RecordContent.state(path, record);
+        for (var candidate : uncommittedMarks) {
+            if (candidate.index() <= hardState.commitIndex()) adopt(candidate);
+        }
+        uncommittedMarks.removeIf(candidate -> candidate.index() <= hardState.commitIndex());
+    }
+
+    private void mark(Good record) throws IOException {
+        var read = RecordContent.mark(path, record);
+        var earlierTerm = termsOfMarks.putIfAbsent(read.index(), read.term());
+        if (earlierTerm != null && earlierTerm != read.term())
+            throw damaged(record, "mark at index " + read.index() + " has another term than before");
+        if (read.index() <= hardState.commitIndex()) adopt(read);
+        else uncommittedMarks.add(read);
+    }
+
+    private void adopt(SnapshotMark committed) {
+        if (mark != null && committed.index() < mark.index()) return;
+        mark = committed;
+        int covered = 0;
+        while (covered < entries.size() && entries.get(covered).index() <= committed.index()) covered++;
+        var last = covered == 0 ? null : entries.get(covered - 1);
+        // §7: what follows is retained only if the log has the entry the mark speaks of.
+        boolean otherEntry = last != null && last.index() == committed.index() && last.term() != committed.term();
+        entries.subList(0, otherEntry ? entries.size() : covered).clear();
+    }
+
+    private void entry(Good record) throws IOException {
+        var entry = RecordContent.entry(path, record);
+        if (mark != null && entry.index() <= mark.index()) return;
+        if (!entries.isEmpty()) {
+            long known = entry.index() - entries.getFirst().index();
+            if (known > entries.size()) {
+                gap = damaged(
+                        record,
+                        "entry " + entry.index() + " follows entry "
+                                + entries.getLast().index());
+                known = 0;
+            }
+            entries.subList((int) Math.max(known, 0), entries.size()).clear(); // spec FM-22
+        }
+        entries.add(entry);
+    }
+
+    private WalDamaged damaged(Good record, String reason) {
+        return RecordContent.damaged(path, record, reason);
+    }
+}

@@ -1,4 +1,0 @@
-package io.actd.wal;
-
-/** The member and the cluster that a log belongs to (spec FM-11). Ids are unsigned. */
-public record WalMetadata(long memberId, long clusterId) {}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.backend;
-
-import org.jspecify.annotations.NullMarked;

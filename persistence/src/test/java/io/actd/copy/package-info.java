@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.copy;
-
-import org.jspecify.annotations.NullMarked;

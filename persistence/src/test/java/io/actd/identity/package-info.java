@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.identity;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.mvcc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.actd.persistence.backend;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.testkit.FailpointSchedule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@ParameterizedClass
+@EnumSource(Library.class)
+final class SplitBackendTest {
+    private static final String BETWEEN = "backend-after-revisions";
+    private static final byte[] FIRST = {};
+
+    private final Library library;
+    private final Failpoints failpoints = new Failpoints();
+    private final Environment environment =
+            new Environment(Clock.system(), new SystemDisk(), new Random(1), failpoints);
+
+    @TempDir
+    Path directory;
+
+    SplitBackendTest(Library library) {
+        this.library = library;
+    }
+
+    private Backend open() {
+        return Engine.of(Optional.of(library)).open(directory, environment);
+    }
+
+    /** Puts a row of each number into both databases. */
+    private static WriteBatch puts(int... numbers) {
+        var batch = new WriteBatch();
+        for (int number : numbers) {
+            batch.put(Bucket.KEY, new byte[] {(byte) number}, new byte[1]);
+            batch.put(Bucket.META, new byte[] {(byte) number}, new byte[1]);
+        }
+        return batch;
+    }
+
+    private static List<Integer> numbers(Backend.Cursor rows) {
+        try (rows) {
+            var numbers = new ArrayList<Integer>();
+            while (rows.next()) numbers.add((int) rows.key()[0]);
+            return numbers;
+        }
+    }
+
+    private static void assertHolds(Backend store, Integer... numbers) {
+        try (var view = store.view()) {
+            for (var bucket : List.of(Bucket.KEY, Bucket.META)) {
+                assertEquals(List.of(numbers), numbers(store.scan(bucket, FIRST, null)));
+                assertEquals(List.of(numbers), numbers(view.scan(bucket, FIRST, new byte[] {100})));
+            }
+        }
+    }
+
+    private void interrupt(Backend store, WriteBatch batch) {
+        failpoints.arm(BETWEEN, name -> {
+            throw new FailpointSchedule.Reached(name);
+        });
+        assertThrows(FailpointSchedule.Reached.class, () -> store.write(batch, true));
+        failpoints.disarm(BETWEEN);
+    }
+
+    @Test
+    void interruptedWrite_neverCounts_evenWhenLaterWritesPassIt() {
+        try (var store = open()) {
+            store.write(puts(1), true);
+            interrupt(store, puts(2, 3));
+            assertHolds(store, 1);
+        }
+        try (var store = open()) {
+            assertHolds(store, 1);
+            assertNull(store.get(Bucket.KEY, new byte[] {2}));
+            store.write(puts(2, 4), true);
+            assertHolds(store, 1, 2, 4);
+        }
+    }
+
+    @Test
+    void interruptedFirstWrite_leavesAnEmptyStore() {
+        try (var store = open()) {
+            interrupt(store, puts(1));
+        }
+        try (var store = open()) {
+            assertHolds(store);
+        }
+    }
+
+    @Test
+    void lostRevisions_areDamage() throws IOException {
+        try (var store = open()) {
+            store.write(puts(1), true);
+        }
+        var revisions = directory.resolve(SplitBackend.REVISIONS);
+        environment.disk().delete(revisions);
+        var refused = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(refused.toString().contains("its file CURRENT is missing"), refused::toString);
+
+        environment.disk().createDirectories(revisions);
+        LevelDbBackend.open(revisions, Clock.system(), environment.disk(), Optional.of(library))
+                .close();
+        refused = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(refused.toString().contains("its newest revisions are missing"), refused::toString);
+    }
+
+    @Test
+    void interruptedRemovalOfTheNewestRevision_isNoDamage() {
+        try (var store = open()) {
+            store.write(puts(1, 2), true);
+            var removal = new WriteBatch();
+            removal.delete(Bucket.KEY, new byte[] {2});
+            interrupt(store, removal);
+        }
+        try (var store = open()) {
+            assertEquals(List.of(1), numbers(store.scan(Bucket.KEY, FIRST, null)));
+        }
+    }
+
+    @Test
+    void defragment_givesBackTheSpaceOfEndedLeases() {
+        try (var backend = new BufferedBackend(open(), failpoints)) {
+            var lease = new WriteBatch();
+            lease.put(Bucket.LEASE, new byte[] {-1, 1}, new byte[3 << 20]);
+            backend.writeThrough(lease);
+            var end = new WriteBatch();
+            end.delete(Bucket.LEASE, new byte[] {-1, 1});
+            backend.writeThrough(end);
+            MvccStore.load(backend, environment, (key, id) -> {}, 1000).defragment(nanos -> {});
+            assertTrue(backend.sizeBytes() < 1 << 20, backend.sizeBytes() + " bytes");
+        }
+    }
+
+    @Test
+    void storeInOneDatabase_staysThere() {
+        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(library))) {
+            single.write(puts(1), true);
+        }
+        try (var store = open()) {
+            store.write(puts(2), true);
+        }
+        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk())) {
+            assertHolds(single, 1, 2);
+        }
+    }
+}

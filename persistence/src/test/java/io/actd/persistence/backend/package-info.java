@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.backend;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,156 @@
+package io.actd.persistence.bbolt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Against files that etcd wrote (spec formats.md §4). */
+class BoltFileTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @EnumSource
+    void a_snapshot_of_etcd_reads_as_etcd_reads_it(Recorded recorded) throws IOException {
+        try (var file = BoltFile.open(recorded.copyTo(directory))) {
+            assertEquals(recorded.sizeBytes, file.sizeBytes());
+            assertEquals(recorded.hash, Recorded.hash(file));
+            assertEquals(
+                    "[alarm, auth, authRoles, authUsers, cluster, key, lease, members, members_removed, meta]",
+                    file.buckets().toString());
+            assertTrue(file.isUnchanged());
+        }
+    }
+
+    @Test
+    void a_bucket_that_is_not_there_has_no_rows() throws IOException {
+        try (var file = BoltFile.open(Recorded.SMALL.copyTo(directory))) {
+            file.read("nothing", (key, value) -> assertEquals("", new String(key, UTF_8)));
+        }
+    }
+
+    /** The worked example of the specification, FM-63. */
+    @Test
+    void inline_buckets_of_other_writers_are_read() throws IOException {
+        var image = new byte[3 * 4096];
+        put(
+                image,
+                0x0000,
+                "0000000000000000 0400 0000 00000000 edda0ced 02000000 00100000 00000000 0200000000000000"
+                        + "0000000000000000 ffffffffffffffff 0300000000000000 0200000000000000 4067af04a0b168e3");
+        put(
+                image,
+                0x2000,
+                "0200000000000000 0200 0100 00000000 01000000 10000000 04000000 20000000"
+                        + HexFormat.of().formatHex("meta".getBytes(UTF_8)) + "00000000000000000000000000000000"
+                        + "0000000000000000 0200 0000 00000000");
+        var path = Files.write(directory.resolve("inline.db"), image);
+        try (var file = BoltFile.open(path)) {
+            assertEquals("[meta]", file.buckets().toString());
+        }
+    }
+
+    private static void put(byte[] image, int at, String hex) {
+        var bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
+        System.arraycopy(bytes, 0, image, at, bytes.length);
+    }
+
+    @Test
+    void a_file_that_is_cut_off_is_refused_with_the_page() throws IOException {
+        var path = Recorded.LARGE.copyTo(directory);
+        var whole = Files.readAllBytes(path);
+        Files.write(path, Arrays.copyOf(whole, 100_000));
+        var refused = assertThrows(BoltDamaged.class, () -> BoltFile.open(path));
+        assertEquals(
+                "damaged at page 24: the file ends here, 522592 of 622592 bytes are missing", refused.getMessage());
+    }
+
+    @Test
+    void another_file_is_refused() throws IOException {
+        var path = Files.writeString(directory.resolve("text"), "no database");
+        var refused = assertThrows(BoltDamaged.class, () -> BoltFile.open(path));
+        assertEquals("not a file of bbolt: neither of its first two pages is valid", refused.getMessage());
+    }
+
+    @Test
+    void the_second_meta_page_counts_when_the_first_is_damaged() throws IOException {
+        var path = Recorded.SMALL.copyTo(directory);
+        var bytes = Files.readAllBytes(path);
+        bytes[40] ^= 1;
+        Files.write(path, bytes);
+        try (var file = BoltFile.open(path)) {
+            assertEquals(Recorded.SMALL.hash, Recorded.hash(file));
+        }
+    }
+
+    /** After random damage, reading gives the same rows, rows with other contents, or a refusal; never anything else. */
+    @Test
+    void damage_is_refused_or_harmless() throws IOException {
+        var path = Recorded.LARGE.copyTo(directory);
+        var whole = Files.readAllBytes(path);
+        var random = new Random(7);
+        int refused = 0;
+        for (int round = 0; round < 300; round++) {
+            var damaged = whole.clone();
+            int page = random.nextInt(whole.length / 4096);
+            // Heads and tables of items are at the beginning.
+            for (int i = 0; i < 4; i++) damaged[page * 4096 + random.nextInt(200)] = (byte) random.nextInt();
+            Files.write(path, damaged);
+            try (var file = BoltFile.open(path)) {
+                Recorded.hash(file);
+            } catch (BoltDamaged e) {
+                refused++;
+            }
+        }
+        assertTrue(refused > 150, "refused " + refused);
+    }
+
+    @Test
+    void a_page_that_two_parents_name_is_refused() throws IOException {
+        var path = Recorded.LARGE.copyTo(directory);
+        var image = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
+        var branches = new ArrayList<Integer>();
+        for (int page = 2; page < Recorded.LARGE.sizeBytes / 4096; page++) {
+            if (image.getShort(page * 4096 + 8) == Page.BRANCH && image.getShort(page * 4096 + 10) > 2) {
+                branches.add(page);
+            }
+        }
+        assertFalse(branches.isEmpty());
+        for (int page : branches) {
+            int items = page * 4096 + 16;
+            image.putLong(items + 16 + 8, image.getLong(items + 8));
+        }
+        Files.write(path, image.array());
+        try (var file = BoltFile.open(path)) {
+            assertThrows(BoltDamaged.class, () -> Recorded.hash(file));
+        }
+    }
+
+    @Test
+    void a_file_that_is_written_to_is_noticed() throws IOException {
+        var path = Recorded.SMALL.copyTo(directory);
+        var bytes = Files.readAllBytes(path);
+        try (var file = BoltFile.open(path)) {
+            var next = new Meta(4096, 2, bytes.length / 4096, 1000);
+            System.arraycopy(next.encode(0), 0, bytes, 0, 4096);
+            Files.write(path, bytes);
+            assertFalse(file.isUnchanged());
+        }
+    }
+}

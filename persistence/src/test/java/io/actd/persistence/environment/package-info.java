@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.environment;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,120 @@
+package io.actd.persistence.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A disk keeps its identity for as long as it keeps its log (ADR 8). */
+class DiskIdentityTest {
+    private static final History HISTORY = History.founded(Map.of(1L, 11L, -2L, 12L), 1234);
+
+    private final Environment environment =
+            new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
+
+    @TempDir
+    Path dir;
+
+    private Path walDir() {
+        return dir.resolve("member").resolve("wal");
+    }
+
+    private DiskIdentity now() {
+        return DiskIdentity.of(environment, walDir());
+    }
+
+    private void createLog() {
+        var options = WalOptions.DEFAULTS.withSegmentBytes(4096);
+        Wal.create(environment, walDir(), new WalMetadata(1, 77), options).close();
+    }
+
+    @Test
+    void withoutALog_itStaysTheSame() {
+        var first = now();
+        assertFalse(first.used());
+        assertEquals(first, now());
+    }
+
+    @Test
+    void withALog_itIsUsed_andOfTheHistoryItBegan() {
+        var first = now().begin(HISTORY, environment, walDir());
+        createLog();
+        assertEquals(new DiskIdentity(first.disk(), true, HISTORY), now());
+        assertEquals(new DiskIdentity(first.disk(), true, HISTORY), now());
+    }
+
+    @Test
+    void logIsLost_soItIsAnotherDisk() throws IOException {
+        var first = now();
+        createLog();
+        assertTrue(now().used());
+        new SystemDisk().delete(walDir());
+        assertNotEquals(first.disk(), now().disk());
+        assertFalse(now().used());
+    }
+
+    @Test
+    void logOfAVersionWithoutIdentities_getsOne() {
+        createLog();
+        var made = now();
+        assertTrue(made.used());
+        assertEquals(History.unnamed(77), made.history());
+        assertEquals(made, now());
+    }
+
+    /** The checksum covers the text, so another layout would make every existing file look damaged. */
+    @Test
+    void existingFiles_matchTheirChecksums() throws IOException {
+        var file = Files.createDirectory(dir.resolve("member")).resolve("disk.json");
+        Files.writeString(file, """
+                {
+                  "disk": "f00000000000000b",
+                  "used": true,
+                  "history": "c",
+                  "sinceMillis": 1234,
+                  "founders": {
+                    "1": "b"
+                  },
+                  "crc32": "9d014df6"
+                }
+                """);
+        assertEquals(
+                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of(1L, 11L))),
+                DiskIdentity.read(environment.disk(), walDir()));
+        Files.writeString(file, """
+                {
+                  "disk": "f00000000000000b",
+                  "used": true,
+                  "history": "c",
+                  "sinceMillis": 1234,
+                  "founders": {},
+                  "crc32": "6b965fe3"
+                }
+                """);
+        assertEquals(
+                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of())),
+                DiskIdentity.read(environment.disk(), walDir()));
+    }
+
+    @Test
+    void fileCanNotBeRead_soItIsAnotherDisk() throws IOException {
+        var first = now();
+        Files.writeString(dir.resolve("member").resolve("disk.json"), "{\"disk\": \"");
+        assertNotEquals(first.disk(), now().disk());
+    }
+}

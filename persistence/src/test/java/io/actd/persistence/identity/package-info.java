@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.identity;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,117 @@
+package io.actd.persistence.mvcc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.Refusal;
+import io.actd.persistence.testkit.MemoryBackend;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Reads that last, beside compactions. */
+final class PagedRangeTest {
+    private static final KeyRange ALL = KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
+
+    private final AtomicLong now = new AtomicLong();
+    private final Clock clock = new Clock() {
+        @Override
+        public long nanoTime() {
+            return now.get();
+        }
+
+        @Override
+        public long epochMillis() {
+            throw new AssertionError("nobody needs the date");
+        }
+
+        @Override
+        public void after(Duration delay, Runnable task) {
+            throw new AssertionError("nobody needs a timer");
+        }
+    };
+    private final BufferedBackend backend = new BufferedBackend(new MemoryBackend(), new Failpoints());
+    private final MvccStore store =
+            MvccStore.load(backend, TestEnvironment.of(new Failpoints(), clock), (key, lease) -> {}, 0);
+
+    private void putAll(String value) {
+        for (int i = 0; i < 10; i++) {
+            var txn = store.write();
+            txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFromUtf8(value), 0);
+            txn.end();
+        }
+    }
+
+    private MvccStore.CompactionRun compactNow() {
+        assertNull(store.compact(store.revision()));
+        Objects.requireNonNull(backend.beginFlush()).run();
+        return Objects.requireNonNull(store.compactionRun());
+    }
+
+    @Test
+    void compaction_waitsForAReadBelowIt() {
+        putAll("old");
+        try (var txn = store.read(store.revision())) {
+            var pages = txn.range(ALL, ReadRevision.of(store.revision()), false);
+            pages.next(1);
+            putAll("new");
+            var run = compactNow();
+            for (int i = 0; i < 5; i++) assertTrue(run.step(100));
+            var rest = pages.next(Long.MAX_VALUE);
+            assertEquals(9, rest.size());
+            for (var pair : rest) assertEquals("old", pair.getValue().toStringUtf8());
+            assertEquals(Refusal.COMPACTED, store.range(ALL, 5, 0).refusal(), "new reads are refused meanwhile");
+            txn.close();
+            assertFalse(run.step(100));
+        }
+    }
+
+    @Test
+    void readThatLastsTooLong_isOvertaken() {
+        putAll("old");
+        try (var txn = store.read(store.revision())) {
+            var pages = txn.range(ALL, ReadRevision.of(store.revision()), false);
+            pages.next(1);
+            putAll("new");
+            var run = compactNow();
+            assertTrue(run.step(100));
+            now.addAndGet(OpenReads.PATIENCE_NANOS + 1);
+            assertFalse(run.step(100));
+            assertThrows(ReadOvertaken.class, () -> pages.next(1));
+        }
+    }
+
+    @Test
+    void readCost_stopsAfterTheKeyThatExceedsTheBound() {
+        putAll("v".repeat(1_000));
+        var now = ReadRevision.of(store.revision());
+        assertEquals(10, store.readCost(ALL, now, 0, 1 << 20).keyValues());
+        assertEquals(4, store.readCost(ALL, now, 4, 1 << 20).keyValues());
+        assertEquals(3, store.readCost(ALL, now, 0, 2_500).keyValues());
+    }
+
+    @Test
+    void compactionsFasterThanTheyRun_queueStaysBounded() {
+        for (int i = 0; i < 3 * Compactions.MAX_UNFINISHED; i++) {
+            putAll("v");
+            assertNull(store.compact(store.revision()));
+        }
+        Objects.requireNonNull(backend.beginFlush()).run();
+        int runs = 0;
+        for (var run = store.compactionRun(); run != null; run = store.compactionRun(), runs++) {
+            while (run.step(1_000)) {}
+        }
+        assertEquals(Compactions.MAX_UNFINISHED, runs);
+        var flushed = store.flushed();
+        flushed.view().close();
+        assertEquals(10, flushed.mostRows());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.mvcc;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+package io.actd.persistence.state;
+
+import static io.actd.persistence.state.Requests.everything;
+import static io.actd.persistence.state.Requests.get;
+import static io.actd.persistence.state.Requests.op;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.environment.Memory;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.RequestException;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Responses that are read in parts. {@link StateMachineTest} compares those of writes with a model. */
+class ResponseReaderTest {
+    private static final String LARGE = "v".repeat(200_000);
+
+    private static Outcome inParts(Supplier<ResponseReader> open, long partBytes) {
+        try {
+            return Outcome.ok(Machine.inParts(open.get(), partBytes));
+        } catch (RequestException e) {
+            return Outcome.refused(e.refusal());
+        }
+    }
+
+    private static DeleteRangeRequest.Builder deleteAll() {
+        return DeleteRangeRequest.newBuilder()
+                .setKey(everything().getKey())
+                .setRangeEnd(everything().getRangeEnd());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void anyRange_partsEqualTheWholeResponse(long seed) {
+        var commands = new RandomCommands(seed);
+        var memory = Memory.unlimited();
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 400; i++) {
+                machine.apply(commands.next(machine.state().store().revision()));
+                if (i % 50 == 49) machine.removeCompacted();
+                if (i % 120 == 119) machine.reopen();
+                var state = machine.state();
+                var request = commands.range(state.store().revision());
+                assertEquals(
+                        state.range(request),
+                        inParts(() -> state.openRange(request, memory), 1 + commands.below(60)),
+                        request::toString);
+                assertEquals(0, memory.heldBytes());
+            }
+        }
+    }
+
+    @Test
+    void sortedRange_holdsNoMoreThanItsMemory() {
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 5_000; i++) machine.put("k%04d".formatted(i), "v" + (i * 7) % 5_000);
+            var state = machine.state();
+            var byValue = everything()
+                    .setSortTarget(RangeRequest.SortTarget.VALUE)
+                    .setSortOrder(RangeRequest.SortOrder.DESCEND);
+            var tight = Memory.ofHeap(5_000_000).of(Memory.Holder.REPLIES);
+            assertEquals(
+                    Outcome.refused(Refusal.TOO_MANY_REQUESTS),
+                    inParts(() -> state.openRange(byValue.build(), tight), 100));
+            var some = byValue.setLimit(10).setKeysOnly(true).build();
+            assertEquals(state.range(some), inParts(() -> state.openRange(some, tight), 100));
+            assertEquals(0, tight.heldBytes());
+        }
+    }
+
+    @Test
+    void largeValues_countInTheMemoryOfTheReader() {
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
+            var memory = Memory.ofHeap(20_000_000).of(Memory.Holder.REPLIES);
+            try (var reader = machine.state().openRange(everything().build(), memory)) {
+                assertEquals(
+                        Refusal.TOO_MANY_REQUESTS,
+                        assertThrows(RequestException.class, reader::prepare).refusal());
+            }
+        }
+    }
+
+    @Test
+    void singleKeysOfATxn_addUpToALongRead() {
+        try (var machine = new Machine()) {
+            machine.put("k", LARGE);
+            var txn = TxnRequest.newBuilder().addSuccess(op(get("k"))).addSuccess(op(get("k")));
+            assertFalse(machine.state().isLong(txn.build()));
+            assertTrue(machine.state()
+                    .isLong(txn.addSuccess(op(get("k")))
+                            .addSuccess(op(get("k")))
+                            .build()));
+        }
+    }
+
+    @Test
+    void txnThatHasBecomeLong_isNotReadWhole() {
+        try (var machine = new Machine()) {
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 128; i++) txn.addSuccess(op(get("k")));
+            assertFalse(machine.state().isLong(txn.build()));
+            machine.put("k", LARGE);
+            assertEquals(
+                    Outcome.refused(Refusal.TOO_MANY_REQUESTS), machine.state().readOnlyTxn(txn.build()));
+        }
+    }
+
+    @Test
+    void rangeAtAnOldRevision_isLongByWhatItReadsThere() {
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE);
+            machine.delete(deleteAll());
+            assertFalse(machine.state().isLong(everything().build()));
+            assertTrue(machine.state().isLong(everything().setRevision(4).build()));
+        }
+    }
+
+    /** The transaction of a lock counts the whole queue. */
+    @Test
+    void oneLargeKeyAndACount_isSmall_butTheirRangeIsNot() {
+        try (var machine = new Machine()) {
+            for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
+            var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));
+            assertFalse(machine.state()
+                    .isLong(txn.clone()
+                            .addSuccess(op(everything().setCountOnly(true)))
+                            .build()));
+            assertTrue(machine.state().isLong(txn.addSuccess(op(everything())).build()));
+        }
+    }
+
+    @Test
+    void nestedTxns_haveALimitOnAllTheirOperations() {
+        var txn = TxnRequest.newBuilder().addSuccess(op(get("k")));
+        for (int depth = 1; depth <= 3; depth++) {
+            assertEquals(null, RequestChecks.check(txn.build(), 128));
+            var inner = op(txn);
+            txn = TxnRequest.newBuilder();
+            for (int i = 0; i < 30; i++) txn.addSuccess(inner);
+        }
+        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(txn.build(), 128));
+    }
+}

@@ -1,0 +1,136 @@
+package io.actd.persistence.state;
+
+import static io.actd.persistence.state.Machine.command;
+import static io.actd.persistence.state.Machine.grantCommand;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import io.actd.protocol.wal.ConfChange;
+import io.actd.raft.Entry;
+import io.actd.raft.Payload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Members of several versions, and with several flags, apply one log. */
+class UpgradeTest {
+    private static final UnknownFieldSet LATER = UnknownFieldSet.newBuilder()
+            .addField(1999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+            .build();
+
+    private final List<Machine> machines = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        machines.forEach(Machine::close);
+    }
+
+    private Machine machine(long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
+        var machine = new Machine(new StateMachine.Options(7, 9, 0, minLeaseTtlSeconds, maxLearners, version));
+        machines.add(machine);
+        return machine;
+    }
+
+    private static Applied raise(Machine machine, String version) {
+        return machine.apply(command()
+                .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version)));
+    }
+
+    private static byte[] learner(long id, int maxLearners) {
+        var member = Member.newBuilder().setID(id).addPeerURLs("http://h:" + id).setIsLearner(true);
+        return ConfChanges.add(id, member.build(), maxLearners);
+    }
+
+    /** Both machines give the same answers and hold the same state. */
+    private static void alike(Machine one, Machine other, Function<Machine, Applied> entry) {
+        assertEquals(entry.apply(one).outcome(), entry.apply(other).outcome());
+        assertEquals(one.state().hash(), other.state().hash());
+    }
+
+    @Test
+    void members_with_other_flags_apply_alike_once_the_cluster_is_upgraded() { // spec L-2, M-5
+        var one = machine(2, 1, ServerVersion.CURRENT);
+        var other = machine(9, 3, ServerVersion.CURRENT);
+        alike(one, other, m -> raise(m, ServerVersion.CURRENT.toString()));
+        alike(one, other, m -> m.apply(grantCommand(1, 5)));
+        alike(one, other, m -> m.apply(grantCommand(2, 0)));
+        alike(one, other, m -> m.change(learner(4, 2)));
+        alike(one, other, m -> m.change(learner(5, 2)));
+        alike(one, other, m -> m.change(learner(6, 2)));
+        alike(one, other, m -> m.change(learner(8, 0)));
+        assertEquals(2, one.state().membership().learners().size());
+        assertEquals(5, one.state().leases().all().getFirst().ttlSeconds());
+    }
+
+    @Test
+    void until_then_a_member_applies_as_those_before_it() {
+        var machine = machine(9, 1, ServerVersion.CURRENT);
+        raise(machine, "3.6.0");
+        assertFalse(machine.state().members().allows(Feature.LIMITS_IN_LOG));
+        assertEquals(9, machine.grant(1, 5).getTTL());
+        machine.change(learner(4, 3));
+        assertTrue(machine.change(learner(5, 3)).outcome() instanceof Outcome.Refused);
+
+        raise(machine, ServerVersion.CURRENT.toString());
+        assertEquals(5, machine.grant(2, 5).getTTL());
+        machine.crash();
+        assertTrue(machine.state().members().allows(Feature.LIMITS_IN_LOG));
+        assertEquals(9, machine.state().leases().all().getFirst().ttlSeconds());
+    }
+
+    @Test
+    void clients_and_older_servers_see_a_version_of_etcd() { // spec OP-53, MT-17
+        var machine = machine(2, 1, ServerVersion.CURRENT);
+        raise(machine, ServerVersion.CURRENT.toString());
+        assertEquals("3.7.0", machine.state().members().clusterVersion());
+        assertEquals("3.7.0", machine.state().members().storageVersion());
+        assertNotEquals("3.7.0", String.valueOf(machine.state().members().version()));
+    }
+
+    @Test
+    void command_of_a_later_version_stops_the_member() { // faults D21
+        var machine = machine(2, 1, ServerVersion.CURRENT);
+        raise(machine, ServerVersion.CURRENT.toString());
+        var put = command().setPut(Requests.put("a", "1")).setUnknownFields(LATER);
+        var refused = assertThrows(IllegalStateException.class, () -> machine.apply(put));
+        assertEquals(
+                "the log holds a command with the fields [4, 100, 1999], which this server, "
+                        + ServerVersion.CURRENT
+                        + ", does not know; start this member with a release that speaks 3.7.0, actd "
+                        + ServerVersion.CURRENT.release() + " or later",
+                refused.getMessage());
+        assertEquals(1, machine.state().store().revision(), "not applied by half");
+    }
+
+    @Test
+    void conf_change_of_a_later_version_stops_the_member() {
+        var machine = machine(2, 1, ServerVersion.CURRENT);
+        // An unknown type would else be taken for the first one.
+        var later = ConfChange.newBuilder().setNodeId(5).setUnknownFields(LATER).build();
+        var entry = Payload.of(later.toByteArray());
+        assertThrows(IllegalStateException.class, () -> machine.apply(Entry.Type.CONF_CHANGE, entry));
+        assertTrue(machine.state().members().all().isEmpty());
+    }
+
+    @Test
+    void cluster_that_moves_on_says_which_release_it_needs() { // spec OP-53
+        var machine = machine(2, 1, new ServerVersion(3, 7, 2, "0.2.0"));
+        var refused = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+3.actd-0.3.0"));
+        assertEquals(
+                "invalid downgrade; server version is lower than determined cluster version: "
+                        + "3.7.0+2.actd-0.2.0 < 3.7.0+3.actd-0.3.0; "
+                        + "start this member with a release that speaks 3.7.0, actd 0.3.0 or later",
+                refused.getMessage());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.persistence.testkit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.wal;
-
-import org.jspecify.annotations.NullMarked;

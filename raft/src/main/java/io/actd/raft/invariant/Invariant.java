@@ -1,0 +1,59 @@
+package io.actd.raft.invariant;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/**
+ * A named condition that must always hold. It is checked in production too: a stopped member is better than a lying
+ * one.
+ *
+ * <p>Every name used here is listed in {@code docs/invariants.md}; a test compares the two.
+ */
+public final class Invariant {
+    private static volatile Consumer<Broken> lastWords = broken -> {};
+
+    private Invariant() {}
+
+    /**
+     * Sets an action that runs before a {@link Broken} is thrown. A server process ends itself in it, so that no
+     * stream, future or thread can hide the error. Without an action the error only reaches the caller.
+     */
+    public static void whenBroken(Consumer<Broken> end) {
+        lastWords = end;
+    }
+
+    private static Broken broken(String message) {
+        var broken = new Broken(message);
+        lastWords.accept(broken);
+        return broken;
+    }
+
+    /** Thrown when a condition does not hold. No code recovers from it; the process ends. */
+    public static final class Broken extends Error {
+        private static final long serialVersionUID = 1L;
+
+        Broken(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Checks {@code condition}.
+     *
+     * @param name the name under which the condition is listed, in kebab case
+     * @param values values that explain the failure
+     * @throws Broken if the condition does not hold
+     */
+    public static void check(boolean condition, String name, Object... values) {
+        if (!condition) {
+            throw broken("invariant " + name + " broken: " + Arrays.toString(values));
+        }
+    }
+
+    /** As {@link #check(boolean, String, Object...)} for two numbers, without boxing while the condition holds. */
+    public static void check(boolean condition, String name, long a, long b) {
+        if (!condition) {
+            throw broken("invariant " + name + " broken: [" + a + ", " + b + "]");
+        }
+    }
+}

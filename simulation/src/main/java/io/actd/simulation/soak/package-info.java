@@ -1,5 +1,0 @@
-/** Long runs of simulations and tests ({@code ./soak}), and the page that counts them. */
-@NullMarked
-package io.actd.simulation.soak;
-
-import org.jspecify.annotations.NullMarked;

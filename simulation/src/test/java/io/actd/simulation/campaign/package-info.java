@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.campaign;
-
-import org.jspecify.annotations.NullMarked;

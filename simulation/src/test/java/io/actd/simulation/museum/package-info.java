@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.museum;
-
-import org.jspecify.annotations.NullMarked;

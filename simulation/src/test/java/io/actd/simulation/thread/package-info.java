@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.simulation.thread;
-
-import org.jspecify.annotations.NullMarked;

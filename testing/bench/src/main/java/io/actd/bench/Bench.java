@@ -1,0 +1,204 @@
+package io.actd.bench;
+
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Compares actd with etcd in one run. Starts and warms up both, then runs each workload on one and on the other, for several
+ * rounds. The table shows the medians and their ratios.
+ */
+@Command(name = "testing/bench/run", mixinStandardHelpOptions = true, description = "Benchmarks actd side by side with etcd.")
+public final class Bench implements Callable<Integer> {
+    @Option(names = "--actd", description = "actd's launcher (default: ${DEFAULT-VALUE})", defaultValue = "bin/actd")
+    private String actd = "";
+
+    @Option(
+            names = "--etcd",
+            description = "etcd's binary, which testing/bench/get-etcd builds (default: ${DEFAULT-VALUE})",
+            defaultValue = "target/etcd-3.7.1/etcd")
+    private String etcd = "";
+
+    @Option(names = "--members", description = "of each cluster (default: ${DEFAULT-VALUE})")
+    private int members = 1;
+
+    @Option(names = "--seconds", description = "per workload, server and round (default: ${DEFAULT-VALUE})")
+    private int seconds = 6;
+
+    @Option(names = "--rounds", description = "rounds of each workload (default: ${DEFAULT-VALUE})")
+    private int rounds = 3;
+
+    @Option(names = "--warm-up", description = "seconds of mixed load before (default: ${DEFAULT-VALUE})")
+    private int warmUpSeconds = 20;
+
+    @Option(names = "--only", description = "regular expression: workloads to run")
+    private Pattern only = Pattern.compile(".*");
+
+    @Option(names = "--tls", description = "clients use TLS; openssl makes the certificate")
+    private boolean tls;
+
+    @Option(
+            names = "--auth",
+            description =
+                    "whose clients are users with passwords: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+    private Auth auth = Auth.NONE;
+
+    @Option(
+            names = "--flag",
+            description = "a further flag of actd; with --etcd bin/actd the table shows what it costs")
+    private List<String> flags = List.of();
+
+    @Option(
+            names = "--tasks",
+            description =
+                    "instead: how long single tasks take; for --only they are called start, cluster, connections, lists, watch, leases, locks (etcd takes minutes), defragment")
+    private boolean tasks;
+
+    @Option(
+            names = "--growth",
+            description =
+                    "instead: how cost grows with keys, connections, watches and bytes in a value; draws bench/growth.svg")
+    private boolean growth;
+
+    @Option(
+            names = "--memory",
+            description =
+                    "instead: memory and what Puts wait for, idle, after a load, and while clients list 500 000 keys")
+    private boolean memory;
+
+    @Option(names = "--clients", description = "instead: actd's client for Java beside jetcd, on both servers")
+    private boolean clients;
+
+    private final PrintStream out = System.out;
+
+    private enum Auth {
+        NONE,
+        ACTD,
+        BOTH
+    }
+
+    public static void main(String[] args) {
+        // An interrupted run leaves no server behind.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        System.exit(new CommandLine(new Bench()).execute(args));
+    }
+
+    /** The medians of one workload on both servers. */
+    private record Row(String workload, Sample ours, Sample theirs) {}
+
+    @Override
+    public Integer call() throws Exception {
+        var workDir = Files.createTempDirectory("actd-bench");
+        var actdFlags = new ArrayList<>(flags);
+        if (growth) actdFlags.add("--max-connections-per-address=0");
+        Target.Starter startActd = size -> Target.start("actd", actd, size, 23790, tls, actdFlags, workDir);
+        Target.Starter startEtcd = size -> Target.start("etcd", etcd, size, 23890, tls, List.of(), workDir);
+        if (tasks) new Tasks().compare(List.of(startActd, startEtcd), only, rounds, out);
+        if (growth)
+            new Growth(seconds, warmUpSeconds).compare(startActd, startEtcd, only, Path.of("bench/growth.svg"), out);
+        if (tasks || growth) return 0;
+        try (var ours = startActd.start(members);
+                var theirs = startEtcd.start(members)) {
+            if (auth != Auth.NONE) ours.enableAuth();
+            if (auth == Auth.BOTH) theirs.enableAuth();
+            if (clients) {
+                for (var target : List.of(ours, theirs))
+                    new Clients(seconds, rounds, warmUpSeconds, only).compare(target, out);
+                return 0;
+            }
+            var workloads = (members == 1 ? Workloads.all() : Workloads.cluster())
+                    .stream()
+                            .filter(workload -> only.matcher(workload.name()).find())
+                            .toList();
+            if (memory) {
+                new Footprint(workloads, seconds, out).compare(ours, theirs);
+                return 0;
+            }
+            // Reads come first, because etcd 3.4 copies a buffer for each read, which grows with the writes.
+            var reads = workloads.stream().filter(Workload::readsOnly).toList();
+            var others =
+                    workloads.stream().filter(workload -> !workload.readsOnly()).toList();
+            var rows = new ArrayList<Row>();
+            for (var phase : List.of(reads, others)) {
+                progress("warming up");
+                for (var target : List.of(ours, theirs)) {
+                    if (phase == others) Workloads.prepare(target);
+                    for (var workload : phase) workload.run(target, Math.max(1, warmUpSeconds / workloads.size()));
+                }
+                for (var workload : phase) rows.add(compare(workload, ours, theirs));
+            }
+            print(rows);
+            for (var target : List.of(ours, theirs)) {
+                out.println("RSS MiB of each member of " + target.name + " at the end: " + target.residentMibOfEach());
+            }
+        }
+        return 0;
+    }
+
+    private Row compare(Workload workload, Target ours, Target theirs) throws Exception {
+        var our = new ArrayList<Sample>();
+        var their = new ArrayList<Sample>();
+        for (int round = 0; round < rounds; round++) {
+            // The servers take turns at going first, in case the machine becomes slower or faster over time.
+            boolean oursFirst = round % 2 == 0;
+            for (boolean isOurs : new boolean[] {oursFirst, !oursFirst}) {
+                var target = isOurs ? ours : theirs;
+                target.findLeader();
+                Workloads.settle(target);
+                var sample = workload.run(target, seconds);
+                progress(String.format(
+                        Locale.ROOT,
+                        "%s: %s %.0f/s p50 %.0f us p99 %.0f us failed %d",
+                        workload.name(),
+                        target.name,
+                        sample.perSecond(),
+                        sample.p50Micros(),
+                        sample.p99Micros(),
+                        sample.failed()));
+                (isOurs ? our : their).add(sample);
+            }
+        }
+        return new Row(workload.name(), Sample.median(our), Sample.median(their));
+    }
+
+    private void print(List<Row> rows) {
+        out.println("| workload | actd /s | etcd /s | **ratio** | p50 µs actd / etcd | p99 µs actd / etcd"
+                + " | server CPU µs/op actd / etcd | RSS MiB actd / etcd | failed |");
+        out.println("|---|--:|--:|--:|--:|--:|--:|--:|--:|");
+        for (var row : rows) {
+            var a = row.ours();
+            var e = row.theirs();
+            out.printf(
+                    Locale.ROOT,
+                    "| %s | %.0f | %.0f | **%.2f** | %.0f / %.0f | %.0f / %.0f | %.1f / %.1f | %d / %d | %d / %d |%n",
+                    row.workload(),
+                    a.perSecond(),
+                    e.perSecond(),
+                    a.perSecond() / e.perSecond(),
+                    a.p50Micros(),
+                    e.p50Micros(),
+                    a.p99Micros(),
+                    e.p99Micros(),
+                    a.cpuMicrosPerOp(),
+                    e.cpuMicrosPerOp(),
+                    a.residentMib(),
+                    e.residentMib(),
+                    a.failed(),
+                    e.failed());
+        }
+    }
+
+    private static void progress(String line) {
+        System.err.println(line);
+    }
+}

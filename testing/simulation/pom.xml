@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>actd-simulation</artifactId>
+  <name>actd simulation</name>
+  <description>A whole cluster on one thread under virtual time, repeatable by seed</description>
+  <properties><test.jvms>1</test.jvms></properties>
+
+  <dependencies>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-actors</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId></dependency>
+    <dependency><groupId>io.actd</groupId><artifactId>actd-persistence</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <!-- Two simulations beside each other keep two cores busy; little lives long. -->
+        <configuration><argLine>${test.jvm.args} -XX:+UseSerialGC -Xmn512m ${short.life}</argLine></configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

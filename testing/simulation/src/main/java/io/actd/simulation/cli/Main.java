@@ -1,0 +1,220 @@
+package io.actd.simulation.cli;
+
+import io.actd.simulation.Cut;
+import io.actd.simulation.Flaw;
+import io.actd.simulation.Plan;
+import io.actd.simulation.Report;
+import io.actd.simulation.Simulation;
+import io.actd.simulation.runner.Campaign;
+import io.actd.simulation.runner.Failure;
+import io.actd.simulation.runner.FailurePrinter;
+import io.actd.simulation.runner.Shrinker;
+import io.actd.simulation.scenario.Performance;
+import io.actd.simulation.scenario.Scenario;
+import io.actd.simulation.scenario.Scenarios;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs simulations by seed; see {@code testing/simulate --help}. */
+@Command(
+        name = "testing/simulate",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {"Runs a cluster under clients and faults by seed, and checks all that was seen."})
+public final class Main implements Callable<Integer> {
+    private static final int DRAWS = 4;
+    private static final long SAY_AGAIN_NANOS = 10_000_000_000L;
+    private static final int SEEDS_OF_A_SCENARIO = 10;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "the seed, or the first of many (default: ${DEFAULT-VALUE})")
+    private long seed = 1;
+
+    @Option(names = "--seeds", paramLabel = "COUNT", description = "runs so many seeds")
+    private int seeds;
+
+    @Option(
+            names = "--members",
+            paramLabel = "M",
+            description = "size of the cluster; by default the seed chooses 1, 3 or 5")
+    private int members;
+
+    @Option(names = "--threads", paramLabel = "T", description = "seeds that run at a time (default: ${DEFAULT-VALUE})")
+    private int threads = 1;
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            description = "runs one scenario of docs/track-record.md (D1, R1, W1...) instead of a mix of all faults")
+    private @Nullable Scenario scenario;
+
+    @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints what occurred")
+    private boolean scenarios;
+
+    @Option(names = "--trace", description = "prints what happens")
+    private boolean trace;
+
+    @Option(names = "--twice", description = "runs each seed twice and compares the traces")
+    private boolean twice;
+
+    @Option(
+            names = "--shrink",
+            description = "of a failing seed: leaves out faults, clients and time as long as it still fails")
+    private boolean shrink;
+
+    @Option(
+            names = "--no-shrink",
+            description = "of many seeds: does not shrink the first that fails, which takes up to 200 runs")
+    private boolean noShrink;
+
+    @Option(names = "--lying-disks", description = "with disks that do not sync: most seeds must fail")
+    private boolean lyingDisks;
+
+    @Option(
+            names = "--no-identities",
+            description = "with members that go on with an empty disk, as in etcd: some seeds must fail")
+    private boolean noIdentities;
+
+    private @Nullable List<Integer> faults;
+
+    @Option(
+            names = "--faults",
+            paramLabel = "3,7|none",
+            description = "printed by --shrink: the faults of the plan that stay")
+    void faults(String numbers) {
+        faults = numbers.equals("none")
+                ? List.of()
+                : Stream.of(numbers.split(",", -1)).map(Integer::valueOf).toList();
+    }
+
+    @Option(names = "--clients", paramLabel = "C", description = "printed by --shrink: the number of clients")
+    private int clients = -1;
+
+    @Option(names = "--load-millis", paramLabel = "L", description = "printed by --shrink: the duration of the load")
+    private long loadMillis;
+
+    @Option(
+            names = "--draw",
+            paramLabel = "R",
+            description = "printed by --shrink: another seed for the random choices during the run")
+    private @Nullable Long draw;
+
+    private long saidNanos = System.nanoTime();
+
+    private Main() {}
+
+    /** Exits with 1 if a promise was broken. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new Main())
+                .registerConverter(Scenario.class, Scenarios::named)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() {
+        boolean ok = scenarios ? runScenarios() : seeds > 0 ? runMany() : shrink ? shrink() : runOne();
+        return ok ? 0 : 1;
+    }
+
+    private Plan plan(long s) {
+        var plan = scenario != null ? scenario.plan(s) : Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
+        return plan.with(lyingDisks ? Flaw.LYING_DISKS : noIdentities ? Flaw.NO_IDENTITIES : Flaw.NONE);
+    }
+
+    private void progress(long next) {
+        if (System.nanoTime() - saidNanos < SAY_AGAIN_NANOS) return;
+        saidNanos = System.nanoTime();
+        System.err.println(next - seed + " of " + seeds + " seeds");
+    }
+
+    private boolean runMany() {
+        long begun = System.nanoTime();
+        var plans = LongStream.range(seed, seed + seeds)
+                .peek(this::progress)
+                .mapToObj(this::plan)
+                .iterator();
+        Consumer<Failure> printer = noShrink ? System.out::println : new FailurePrinter(System.out::println);
+        var tally = Campaign.run(plans, threads, twice, printer);
+        System.out.println(tally.summary((System.nanoTime() - begun) / 1e9));
+        System.out.println(tally.settling());
+        System.out.println("faults that took effect: " + tally.faultsByKind());
+        System.out.println("deaths at failpoints: " + tally.deaths());
+        return tally.failures().isEmpty();
+    }
+
+    private static boolean runScenarios() {
+        boolean ok = true;
+        for (var each : Scenarios.all()) {
+            var performance = Performance.of(each, SEEDS_OF_A_SCENARIO);
+            System.out.println(performance.summary());
+            performance.failures().forEach(System.out::println);
+            performance.missing().forEach(missing -> System.out.println("  came about too seldom: " + missing));
+            ok &= performance.failures().isEmpty() && performance.missing().isEmpty();
+        }
+        return ok;
+    }
+
+    private boolean shrink() {
+        var shrunk = Shrinker.shrink(plan(seed), DRAWS, cut -> System.out.println(cut.arguments()));
+        if (shrunk.isEmpty()) {
+            System.out.println("does not fail: " + plan(seed).command());
+            return true;
+        }
+        var found = shrunk.get();
+        System.out.println("after " + found.runs() + " runs still fails: " + found.what());
+        found.cut()
+                .faults()
+                .forEach(i -> System.out.println("  " + found.plan().faults().get(i)));
+        System.out.println("replay: " + found.command() + " --trace");
+        return false;
+    }
+
+    private boolean runOne() {
+        var plan = plan(seed);
+        var cut = cut(plan);
+        var left = plan.cut(cut);
+        @Nullable Consumer<String> lines = trace ? System.out::println : null;
+        if (trace)
+            cut.faults()
+                    .forEach(i -> System.out.println(i + ": " + plan.faults().get(i)));
+        var report = Simulation.run(left, lines);
+        print(report);
+        if (!twice) return report.ok();
+        boolean same = Simulation.run(left).hash() == report.hash();
+        System.out.println(same ? "the second run came to the same" : "NOT_DETERMINISTIC");
+        return report.ok() && same;
+    }
+
+    private Cut cut(Plan plan) {
+        var cut = Cut.none(plan);
+        if (faults != null) cut = cut.withFaults(faults);
+        if (clients >= 0) cut = cut.withClients(clients);
+        if (loadMillis > 0) cut = cut.withLoad(Duration.ofMillis(loadMillis));
+        return draw == null ? cut : cut.withDraw(draw);
+    }
+
+    private void print(Report report) {
+        System.out.printf(
+                "seed %d: hash %016x, %.1f s, %d steps, %d operations (%d answered), revision %d, faults %s%n",
+                seed,
+                report.hash(),
+                report.virtualNanos() / 1e9,
+                report.steps(),
+                report.operations(),
+                report.answered(),
+                report.revision(),
+                report.faults());
+        for (var violation : report.violations()) System.out.println("  VIOLATION " + violation);
+        if (!report.ok()) System.out.println("  replay with --trace, make it smaller with --shrink");
+    }
+}

@@ -1,0 +1,161 @@
+package io.actd.simulation.cluster;
+
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.testkit.MemoryBackend;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store engine on a simulated disk. It keeps rows in memory and appends batches to one file, so a power loss loses only
+ * unsynced batches. When the file is opened, it is written and synced again, as LevelDB does, because the process before may not
+ * have synced it. An incomplete batch at the end is left out; any damage is an error.
+ */
+final class FileBackend implements Backend {
+    private static final String NAME = "rows";
+    private static final long SMALL_BYTES = 64 << 10;
+    private static final int DELETED = -1;
+    private static final List<Bucket> BUCKETS = List.of(Bucket.values());
+
+    private final Disk disk;
+    private final Path directory;
+    private final MemoryBackend rows = new MemoryBackend();
+    private BlockFile file;
+
+    private FileBackend(Disk disk, Path directory, BlockFile file) {
+        this.disk = disk;
+        this.directory = directory;
+        this.file = file;
+    }
+
+    static FileBackend open(Path directory, Disk disk) {
+        var path = directory.resolve(NAME);
+        try {
+            disk.createDirectories(directory);
+            boolean isNew = !disk.exists(path);
+            var backend = new FileBackend(disk, directory, new BlockFile(disk.open(path)));
+            disk.syncDirectory(directory);
+            if (!isNew) backend.load();
+            return backend;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot open " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void load() throws IOException {
+        for (var batch = file.next(); batch != null; batch = file.next())
+            rows.write(decode(ByteBuffer.wrap(batch)), true);
+        rewrite();
+    }
+
+    @Override
+    public void write(WriteBatch batch, boolean sync) {
+        try {
+            file.append(encode(batch));
+            if (sync) file.sync();
+            rows.write(batch, sync);
+            if (sync && file.endBytes() > 4 * rows.sizeBytes() + SMALL_BYTES) rewrite();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Writes the file again with only the present rows. */
+    private void rewrite() throws IOException {
+        var all = new WriteBatch();
+        for (var bucket : Bucket.values()) {
+            try (var cursor = rows.scan(bucket, new byte[0], null)) {
+                while (cursor.next()) all.put(bucket, cursor.key(), cursor.value());
+            }
+        }
+        var aside = directory.resolve(NAME + ".tmp");
+        disk.delete(aside);
+        file.close();
+        file = new BlockFile(disk.open(aside));
+        file.append(encode(all));
+        file.sync();
+        disk.rename(aside, directory.resolve(NAME));
+        disk.syncDirectory(directory);
+    }
+
+    private static byte[] encode(WriteBatch batch) {
+        int bytes = 4;
+        for (var row : batch.rows()) {
+            var value = row.value();
+            bytes += 9 + row.key().length + (value == null ? 0 : value.length);
+        }
+        var to = ByteBuffer.allocate(bytes).putInt(batch.rows().size());
+        for (var row : batch.rows()) {
+            to.put((byte) BUCKETS.indexOf(row.bucket()))
+                    .putInt(row.key().length)
+                    .put(row.key());
+            var value = row.value();
+            if (value == null) to.putInt(DELETED);
+            else to.putInt(value.length).put(value);
+        }
+        return to.array();
+    }
+
+    private static WriteBatch decode(ByteBuffer from) {
+        var batch = new WriteBatch();
+        for (int rows = from.getInt(); rows > 0; rows--) {
+            var bucket = BUCKETS.get(from.get());
+            var key = new byte[from.getInt()];
+            from.get(key);
+            int length = from.getInt();
+            if (length == DELETED) {
+                batch.delete(bucket, key);
+            } else {
+                var value = new byte[length];
+                from.get(value);
+                batch.put(bucket, key, value);
+            }
+        }
+        return batch;
+    }
+
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        return rows.get(bucket, key);
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return rows.scan(bucket, from, to);
+    }
+
+    @Override
+    public View view() {
+        return rows.view();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return file.endBytes();
+    }
+
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {
+        try {
+            rewrite();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot reclaim " + directory, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close " + directory, e);
+        }
+    }
+}

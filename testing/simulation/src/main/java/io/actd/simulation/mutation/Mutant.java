@@ -1,0 +1,135 @@
+package io.actd.simulation.mutation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One bug as a patch in the unified format, with a short description before the patch.
+ *
+ * @param name of the file, without {@code .patch}
+ * @param scenario a number of the fault list, or a section of the Raft paper
+ * @param what describes the bug in one sentence
+ * @param environment the kind of simulation that must find it
+ * @param members number of members in the simulated clusters
+ * @param played name of the scenario that is simulated, empty for a mix of everything
+ * @param hunks the changes of the patch
+ */
+record Mutant(
+        String name,
+        String scenario,
+        String what,
+        Environment environment,
+        int members,
+        String played,
+        List<Hunk> hunks) {
+    static final String SUFFIX = ".patch";
+
+    Mutant {
+        hunks = List.copyOf(hunks);
+    }
+
+    /** The two simulations. */
+    enum Environment {
+        /** Whole members with their disks, their network and their clients. */
+        CLUSTER,
+        /** Only the rules of Raft, in the simulation of their own tests, which reaches many more and rarer orders of events. */
+        RULES
+    }
+
+    /** Lines of one file that are replaced by others. They may be anywhere in the file, but must occur exactly once. */
+    record Hunk(String file, String before, String after) {}
+
+    /** All mutants of the directory, by name. */
+    static List<Mutant> all(Path directory) {
+        try (var files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(SUFFIX))
+                    .sorted()
+                    .map(Mutant::read)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Mutant read(Path patch) {
+        try {
+            var fileName = patch.getFileName().toString();
+            return parse(fileName.substring(0, fileName.length() - SUFFIX.length()), Files.readAllLines(patch));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static Mutant parse(String name, List<String> lines) {
+        Map<String, String> head = new LinkedHashMap<>();
+        int at = 0;
+        while (at < lines.size() && !lines.get(at).startsWith("--- ")) {
+            var word = lines.get(at++).split(": ", 2);
+            if (word.length == 2) head.put(word[0], word[1].strip());
+        }
+        return new Mutant(
+                name,
+                head.getOrDefault("Scenario", ""),
+                head.getOrDefault("What", ""),
+                Environment.valueOf(head.getOrDefault("World", "CLUSTER")),
+                Integer.parseInt(head.getOrDefault("Members", "3")),
+                head.getOrDefault("Played", ""),
+                hunks(lines.subList(at, lines.size())));
+    }
+
+    private static List<Hunk> hunks(List<String> lines) {
+        List<Hunk> hunks = new ArrayList<>();
+        String file = "";
+        var before = new StringBuilder();
+        var after = new StringBuilder();
+        for (var line : lines) {
+            boolean head = line.startsWith("--- ") || line.startsWith("+++ ") || line.startsWith("@@");
+            if (head) {
+                if (!before.isEmpty()) hunks.add(new Hunk(file, before.toString(), after.toString()));
+                before.setLength(0);
+                after.setLength(0);
+                if (line.startsWith("+++ b/")) file = line.substring("+++ b/".length());
+            } else {
+                char kind = line.isEmpty() ? ' ' : line.charAt(0);
+                var text = (line.isEmpty() ? line : line.substring(1)) + "\n";
+                if (kind != '+') before.append(text);
+                if (kind != '-') after.append(text);
+            }
+        }
+        if (!before.isEmpty()) hunks.add(new Hunk(file, before.toString(), after.toString()));
+        return hunks;
+    }
+
+    /**
+     * The changed files with the bug in them.
+     *
+     * @param root of the project
+     * @throws IllegalStateException if the sources have changed and the patch no longer fits
+     */
+    Map<String, String> applyTo(Path root) {
+        Map<String, String> files = new LinkedHashMap<>();
+        for (var hunk : hunks) {
+            var text = files.computeIfAbsent(hunk.file(), file -> source(root.resolve(file)));
+            int at = text.indexOf(hunk.before());
+            if (at < 0 || text.indexOf(hunk.before(), at + 1) >= 0)
+                throw new IllegalStateException(
+                        "%s: these lines have to stand once in %s:%n%s".formatted(name, hunk.file(), hunk.before()));
+            files.put(hunk.file(), text.replace(hunk.before(), hunk.after()));
+        }
+        return files;
+    }
+
+    private static String source(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.actd.simulation.scheduler;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.dispatch.Mailbox;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated process. A dead process runs no more tasks, even if they were already scheduled. A paused process keeps its tasks
+ * until it is resumed.
+ *
+ * <p>Its clock and timers may run faster or slower than those of other processes.
+ */
+public final class VirtualProcess {
+    private static final ThreadLocal<Deque<VirtualProcess>> STARTING = ThreadLocal.withInitial(ArrayDeque::new);
+
+    private final String name;
+    private final RunQueue queue;
+    private final double clockRate;
+    private final List<Runnable> parked = new ArrayList<>();
+    private boolean alive = true;
+    private boolean paused;
+    private long heldUp;
+
+    /** @param clockRate seconds that its clock counts in a true second */
+    public VirtualProcess(String name, RunQueue queue, double clockRate) {
+        this.name = name;
+        this.queue = queue;
+        this.clockRate = clockRate;
+    }
+
+    /** The process whose actor system is being created now. */
+    static VirtualProcess starting() {
+        var process = STARTING.get().peek();
+        if (process == null) throw new IllegalStateException("no process is being started");
+        return process;
+    }
+
+    /** Creates an actor system (or another object) as part of this process. */
+    public <T> T start(Supplier<T> made) {
+        STARTING.get().push(this);
+        try {
+            return made.get();
+        } finally {
+            STARTING.get().pop();
+        }
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public boolean isAlive() {
+        return alive;
+    }
+
+    public boolean isPaused() {
+        return paused;
+    }
+
+    /** Kills the process: none of its tasks runs any more. */
+    public void die() {
+        alive = false;
+        parked.clear();
+    }
+
+    /** Pauses the process until {@link #resume}; its clock continues. */
+    public void pause() {
+        paused = true;
+    }
+
+    public void resume() {
+        paused = false;
+        var all = List.copyOf(parked);
+        parked.clear();
+        all.forEach(Runnable::run);
+    }
+
+    /** The number of tasks that had to wait because the process was paused. */
+    public long heldUp() {
+        return heldUp;
+    }
+
+    void park(Runnable again) {
+        heldUp++;
+        parked.add(again);
+    }
+
+    /** The time of its monotonic clock. */
+    public long nanoTime() {
+        return (long) (queue.now() * clockRate);
+    }
+
+    /** Runs the task in this process after that time of its own clock. Running the result cancels it. */
+    public Runnable after(long delayNanos, String label, Runnable run) {
+        return queue.after(this, (long) (delayNanos / clockRate), label, run);
+    }
+
+    /** Runs the task in this process as soon as a thread is free. */
+    public void soon(String label, Runnable run) {
+        queue.soon(this, run, label, run);
+    }
+
+    /** Runs it now, or at the end of the running task's wait. */
+    void onceWaited(Runnable run) {
+        queue.onceWaited(this, run);
+    }
+
+    /** A thread pool of this process, as large as it needs to be. */
+    ExecutorService executor(String pool) {
+        return new Pool(pool);
+    }
+
+    private final class Pool extends AbstractExecutorService {
+        private final String pool;
+        private boolean shutDown;
+
+        Pool(String pool) {
+            this.pool = pool;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            queue.soon(VirtualProcess.this, task, label(task), task);
+        }
+
+        private String label(Runnable task) {
+            return task instanceof Mailbox mailbox && mailbox.actor() != null
+                    ? withoutNumber(mailbox.actor().self().path().name())
+                    : pool;
+        }
+
+        /** Removes the number at the end: Pekko numbers some actors over all systems of a JVM, so it differs between runs. */
+        private String withoutNumber(String name) {
+            int end = name.length();
+            while (end > 0 && Character.isDigit(name.charAt(end - 1))) end--;
+            return name.substring(0, end);
+        }
+
+        @Override
+        public void shutdown() {
+            shutDown = true;
+        }
+
+        @Override
+        public List<Runnable> shutdownNow() {
+            shutDown = true;
+            return List.of();
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return shutDown;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return shutDown;
+        }
+
+        @Override
+        public boolean awaitTermination(long timeout, @Nullable TimeUnit unit) {
+            return shutDown;
+        }
+    }
+}

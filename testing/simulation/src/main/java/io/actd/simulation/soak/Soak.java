@@ -1,0 +1,222 @@
+package io.actd.simulation.soak;
+
+import io.actd.simulation.Flaw;
+import io.actd.simulation.LogDamage;
+import io.actd.simulation.Plan;
+import io.actd.simulation.Simulation;
+import io.actd.simulation.runner.Campaign;
+import io.actd.simulation.runner.FailurePrinter;
+import io.actd.simulation.runner.Tally;
+import io.actd.simulation.fault.Fault.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs new seeds for a given time, and adds the counts to {@code docs/proof.md}; see {@code testing/soak --help}. */
+@Command(name = "testing/soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
+        The first half of the time it runs simulations of new seeds on T threads (all cores) and checks all that was \
+        seen; every ten minutes and at the end it adds what was counted to docs/proof.md. The other half it plays the \
+        stories of real processes, a round of at most ten minutes after another, each with a seed of its own and its \
+        stories once, twice or three times as long as in ./check, and adds what each round counted. A round that would \
+        not be over in time is not begun. --simulation and --real-processes spend all the time on one of the two.
+
+        FIRST is taken from the clock if not given. A failure prints its command, the first of a simulation a smaller \
+        one, too; that of a round leaves its logs in multi-jvm-tests/target/soak/SEED. Afterwards the status is 1.
+
+        Simulations begin with clusters on disks that lie, and with members that go on with an empty disk. All stops \
+        if that goes unnoticed. Then a log of 64 KiB is cut at every byte, and each bit of it flipped. Then all tests \
+        of all modules run in full, also those that ./check leaves out. That takes an hour or more on two cores, in \
+        addition to MINUTES.
+        """)
+public final class Soak implements Callable<Integer> {
+    private static final int CONTROL_SEEDS = 40;
+    private static final int IDENTITY_SEEDS = 300;
+
+    /**
+     * The part of the clusters with lost data, on disks that do not sync, in which a checker must find a broken promise. It can
+     * not be all: some lost data are not needed any more, or files survive the power loss by chance.
+     */
+    private static final double FOUND_OUT = 0.6;
+
+    private static final int LOG_BYTES = 64 << 10;
+    private static final long MOST_BATCH_NANOS = 600_000_000_000L;
+
+    private final Proof proof = new Proof(Path.of(""));
+    private final Clock clock = Clock.systemUTC();
+    private final FailurePrinter failures = new FailurePrinter(System.out::println);
+
+    @Parameters(paramLabel = "MINUTES", description = "the duration")
+    private double minutes;
+
+    @Option(names = "--simulation", description = "runs only simulations")
+    private boolean onlySimulation;
+
+    @Option(names = "--real-processes", description = "runs only real processes")
+    private boolean onlyRealProcesses;
+
+    @Option(names = "--seed", paramLabel = "FIRST", description = "the first seed")
+    private long seed = Instant.now(clock).getEpochSecond() * 1000;
+
+    @Option(
+            names = "--members",
+            paramLabel = "M",
+            description = "size of the simulated clusters; by default the seed chooses it")
+    private int members;
+
+    @Option(names = "--threads", paramLabel = "T", description = "simulations that run at a time")
+    private int threads = Runtime.getRuntime().availableProcessors();
+
+    private Soak() {}
+
+    /** Exits with 1 if a promise was broken, with 3 if the control run found nothing. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new Soak()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (minutes <= 0 || (onlySimulation && onlyRealProcesses)) {
+            CommandLine.usage(this, System.err);
+            return CommandLine.ExitCode.USAGE;
+        }
+        boolean ok = onlyRealProcesses || simulate();
+        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).play(secondsEach(), seed);
+        return ok ? 0 : 1;
+    }
+
+    private double secondsEach() {
+        return minutes * 60 / (onlySimulation || onlyRealProcesses ? 1 : 2);
+    }
+
+    private boolean simulate() throws IOException {
+        if (!seesLyingDisks()) {
+            System.out.println("soak: disks that lie went unnoticed, what follows would mean nothing");
+            System.exit(3);
+        }
+        if (!seesLostIdentities()) {
+            System.out.println(
+                    "soak: members that go on with an empty disk went unnoticed, what follows would mean nothing");
+            System.exit(3);
+        }
+        boolean ok = damageALog();
+        ok &= new RealProcesses(Path.of("")).testInFull();
+        return run() && ok;
+    }
+
+    private boolean seesLyingDisks() {
+        var plans = LongStream.range(seed, seed + CONTROL_SEEDS)
+                .mapToObj(s -> plan(s).with(Flaw.LYING_DISKS))
+                .iterator();
+        var tally = Campaign.run(plans, threads, false, failure -> {});
+        long seen = tally.lossesFoundOut();
+        System.out.printf(
+                "control: of %d clusters on disks that lie %d lost something, %d of these were found out%n",
+                CONTROL_SEEDS, tally.withLosses(), seen);
+        return seen >= FOUND_OUT * tally.withLosses() && seen > 0;
+    }
+
+    /** Without identities, an empty disk votes for a leader that lacks what the lost disk had acknowledged. */
+    private boolean seesLostIdentities() {
+        var found = LongStream.range(seed, seed + IDENTITY_SEEDS)
+                .mapToObj(s -> Plan.mixed(s, 3).with(Flaw.NO_IDENTITIES))
+                .filter(plan -> Simulation.run(plan).violations().stream()
+                        .anyMatch(violation -> !violation.startsWith("LIVENESS")))
+                .findFirst();
+        found.ifPresent(plan -> System.out.println("control: " + plan.command() + " finds a broken promise"));
+        return found.isPresent();
+    }
+
+    private boolean damageALog() throws IOException {
+        var damage = new LogDamage(seed, LOG_BYTES);
+        var flips = damage.flips();
+        var cuts = damage.cuts();
+        System.out.printf(
+                "log: %d bits flipped were detected, %d harmless: all was there; %d cuts%n",
+                flips.detected(), flips.harmless(), cuts.tried());
+        flips.problems().forEach(System.out::println);
+        cuts.problems().forEach(System.out::println);
+        proof.add(
+                Proof.Environment.SIMULATED,
+                Map.of(
+                        "bits flipped in logs and stores",
+                        flips.detected() + flips.harmless(),
+                        "logs cut",
+                        cuts.tried(),
+                        Proof.FAILED,
+                        (long) flips.problems().size() + cuts.problems().size()),
+                "seed " + seed);
+        return flips.problems().isEmpty() && cuts.problems().isEmpty();
+    }
+
+    private boolean run() throws IOException {
+        long end = System.nanoTime() + (long) (secondsEach() * 1e9);
+        boolean ok = true;
+        while (System.nanoTime() < end) ok &= batch(Math.min(end, System.nanoTime() + MOST_BATCH_NANOS));
+        return ok;
+    }
+
+    private boolean batch(long endNanos) throws IOException {
+        long begun = System.nanoTime();
+        long first = seed;
+        Tally tally = Campaign.run(until(endNanos), threads, false, failures);
+        System.out.println(first + " to " + (seed - 1) + ": " + tally.summary((System.nanoTime() - begun) / 1e9));
+        proof.add(Proof.Environment.SIMULATED, counts(tally), "seeds " + first + " to " + (seed - 1));
+        return tally.failures().isEmpty();
+    }
+
+    private static Map<String, Long> counts(Tally tally) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put(Proof.RUNS, tally.seeds());
+        counts.put(Proof.FAILED, (long) tally.failures().size());
+        counts.put("hours", tally.virtualSeconds() / 3600);
+        counts.put("power lost", tally.powerLosses());
+        counts.put("power lost everywhere", tally.faults(Kind.POWER_LOSS_OF_ALL));
+        counts.put("bits flipped in logs and stores", tally.faults(Kind.FLIPPED_BIT));
+        counts.put("disk full", tally.faults(Kind.DISK_FULL));
+        counts.put("disk failing", tally.faults(Kind.DISK_ERRORS));
+        counts.put("disk slow", tally.faults(Kind.SLOW_DISK));
+        counts.put("clock wrong", tally.faults(Kind.CLOCK_JUMP, Kind.CLOCK_DRIFT));
+        counts.put(
+                "network cut",
+                tally.faults(
+                        Kind.ISOLATE,
+                        Kind.ISOLATE_INBOUND,
+                        Kind.ISOLATE_OUTBOUND,
+                        Kind.CUT_PAIR,
+                        Kind.SPLIT,
+                        Kind.SPLIT_ONE_WAY,
+                        Kind.RING));
+        counts.put("packets lost or late", tally.faults(Kind.LOSSY, Kind.SLOW_NET));
+        counts.put("paused", tally.faults(Kind.PAUSE));
+        counts.put("leadership moved", tally.faults(Kind.MOVE_LEADER));
+        return counts;
+    }
+
+    private Plan plan(long s) {
+        return Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
+    }
+
+    private Iterator<Plan> until(long endNanos) {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return System.nanoTime() < endNanos;
+            }
+
+            @Override
+            public Plan next() {
+                return plan(seed++);
+            }
+        };
+    }
+}

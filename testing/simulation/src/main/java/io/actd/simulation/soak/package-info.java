@@ -1,0 +1,5 @@
+/** Long runs of simulations and tests ({@code testing/soak}), and the page that counts them. */
+@NullMarked
+package io.actd.simulation.soak;
+
+import org.jspecify.annotations.NullMarked;

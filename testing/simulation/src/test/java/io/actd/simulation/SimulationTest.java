@@ -1,0 +1,101 @@
+package io.actd.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.simulation.runner.Campaign;
+import io.actd.simulation.runner.Failure;
+import io.actd.simulation.runner.FailurePrinter;
+import io.actd.simulation.runner.Tally;
+import io.actd.simulation.fault.Fault;
+import io.actd.simulation.fault.Nemesis;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The seeds that each {@code ./check} runs. A failure prints its command, and the first failure also that of a smaller
+ * simulation.
+ */
+class SimulationTest {
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", 24);
+    /** The number of seeds that are run twice; {@code testing/soak} does it with 2400. */
+    private static final int TWICE = Integer.getInteger("simulation.twice", 1);
+
+    /** With this number of seeds, every kind of fault and every failpoint certainly occurs. */
+    private static final int ALL_FAULTS = 2_400;
+
+    private static final int THREADS = 2;
+
+    /**
+     * Seeds that once failed. They become other simulations when plans change, so the tests named beside them test the same bugs.
+     */
+    private static final List<Plan> REGRESSIONS = List.of(
+            Plan.mixed(26, 3), // WalCrashTest: unsynced records of a killed process counted as durable
+            Plan.mixed(107, 3), // the same
+            Plan.mixed(15, 3), // forwarded proposals that come twice
+            Plan.mixed(70, 3), // the same
+            Plan.mixed(464, 1), // StartIT: a voter could not join the only member that waited for it
+            Plan.mixed(683, 1), // the same
+            Plan.mixed(987, 1), // LessorAnswersTest: a leader that was removed renewed a lease the next one had revoked
+            Plan.mixed(
+                    2226, 3), // MembershipRulesTest: of two voters the one that led was removed, the other never heard
+            Plan.mixed(3003, 3), // LessorAnswersTest: a keep-alive was answered after the lease's revocation had been
+            Plan.mixed(3055, 3), // the same
+            Plan.mixed(3090, 3), // the same
+            Plan.mixed(1795344202578L, 3), // MembershipRulesTest: of two voters one left, the other did not know
+            Plan.mixed(1795344202953L, 3), // the same
+            Plan.mixed(1795344201683L, 1), // the same
+            Plan.mixed(1795298027938L, 3), // track record: of two voters the one that led left while the other was down
+            Plan.mixed(1795344202301L, 1), // WglCheckerTest: too many writes of unknown outcome for the search
+            Plan.mixed(3016551, 3), // ArrivalTest: a disk put back to before it joined waited for a place for ever
+            Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
+            Plan.mixed(3014882, 3), // LivenessTest: the leader had the lasting fault, and crashed late
+            Plan.mixed(9230, 3)); // of the simulation: a call still under way at the end was not in the history
+
+    @Tag("soak")
+    @Test
+    void whatOnceFailed_keepsItsPromises() {
+        assertNoneFailed(run(REGRESSIONS.iterator(), false));
+    }
+
+    @Test
+    void everySeed_keepsItsPromises() {
+        long begun = System.nanoTime();
+        var tally = run(seeds(1, SEEDS), false);
+        System.out.println("simulation: " + tally.summary((System.nanoTime() - begun) / 1e9));
+        assertNoneFailed(tally);
+        assertEquals(SEEDS, tally.seeds());
+        if (SEEDS < ALL_FAULTS) return;
+        assertEquals(EnumSet.allOf(Fault.Kind.class), tally.faultsByKind().keySet());
+        assertEquals(Set.copyOf(Nemesis.FAILPOINTS), tally.deaths().keySet());
+        assertTrue(tally.virtualSeconds() >= 2 * 86_400, "two days: " + tally.virtualSeconds());
+    }
+
+    @Test
+    void sameSeed_takesTheSameCourse() {
+        var tally = run(seeds(SEEDS + 1, SEEDS + TWICE), true);
+        assertNoneFailed(tally);
+        assertEquals(TWICE, tally.repeatedAlike());
+    }
+
+    private static Iterator<Plan> seeds(long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(seed -> Plan.mixed(seed, Plan.membersOf(seed)))
+                .iterator();
+    }
+
+    private static Tally run(Iterator<Plan> plans, boolean twice) {
+        return Campaign.run(plans, THREADS, twice, new FailurePrinter(System.out::println));
+    }
+
+    private static void assertNoneFailed(Tally tally) {
+        Stream<String> failures = tally.failures().stream().map(Failure::toString);
+        assertEquals(List.of(), failures.toList());
+    }
+}

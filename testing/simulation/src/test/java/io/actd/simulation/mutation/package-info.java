@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.simulation.mutation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.simulation.runner;
+
+import org.jspecify.annotations.NullMarked;

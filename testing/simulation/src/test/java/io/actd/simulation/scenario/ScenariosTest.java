@@ -1,0 +1,75 @@
+package io.actd.simulation.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.actd.simulation.runner.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the scenarios, and tests that each reaches its situation and breaks no promise. */
+class ScenariosTest {
+    /** The number of seeds for each scenario; {@code testing/soak} uses two. */
+    private static final int SEEDS = Integer.getInteger("simulation.each", 1);
+
+    private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
+    private static final Pattern NOT_PLAYED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
+
+    /** Every twentieth scenario is run; {@code testing/soak} runs them all. */
+    private static final int PART = Integer.getInteger("simulation.part", 20);
+
+    static List<String> played() {
+        var names = Scenarios.names();
+        return IntStream.range(0, names.size())
+                .filter(i -> i % PART == 0)
+                .mapToObj(names::get)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("played")
+    void story_comesToWhatItIsAbout_andEndsWell(String name) {
+        var performance = Performance.of(Scenarios.named(name), SEEDS);
+        // Some scenarios need one more seed to reach all required events.
+        if (performance.failures().isEmpty() && !performance.missing().isEmpty())
+            performance = Performance.of(Scenarios.named(name), SEEDS + 1);
+        var failures = performance.failures().stream().map(Failure::toString).toList();
+        assertEquals(List.of(), failures);
+        assertEquals(List.of(), performance.missing());
+    }
+
+    @Test
+    void trackRecord_saysOfEachStoryItHas_thatItIsPlayedOrWhyNot() throws IOException {
+        var record = Files.readString(Path.of("../../docs/track-record.md"));
+        var stories = record.substring(record.indexOf("| scenario | shown by |"), record.indexOf("## The museum"));
+        var played = Scenarios.names().stream()
+                .filter(name -> name.matches("[A-Z]\\d+"))
+                .collect(Collectors.toSet());
+        var accountedFor = ids(NOT_PLAYED, stories);
+        accountedFor.addAll(played);
+        assertEquals(ids(ROW, stories), accountedFor);
+    }
+
+    private static Set<String> ids(Pattern pattern, String text) {
+        return pattern.matcher(text)
+                .results()
+                .flatMap(found -> List.of(found.group(1).split(", ")).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void anotherName_isAnError() {
+        assertThrows(NoSuchElementException.class, () -> Scenarios.named("D99"));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.simulation.scheduler;
+
+import org.jspecify.annotations.NullMarked;

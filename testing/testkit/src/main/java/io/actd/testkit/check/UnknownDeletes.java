@@ -1,0 +1,59 @@
+package io.actd.testkit.check;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Deletes of unknown outcome. A delete has no unique value, so several of them may have made the same revision. This finds a
+ * matching of deletes and revisions, and changes an earlier choice if a later revision needs it.
+ */
+final class UnknownDeletes {
+    private final Set<Operation> all = new LinkedHashSet<>();
+    private final Map<Long, List<Operation>> able = new HashMap<>(); // by revision
+    private final Map<Operation, Long> made = new HashMap<>();
+
+    void add(Operation delete) {
+        all.add(delete);
+    }
+
+    /** True if the operation is one of these deletes, or the end of a lease that was considered with them. */
+    boolean has(Operation operation) {
+        return all.contains(operation) || made.containsKey(operation);
+    }
+
+    /**
+     * Finds an operation that may have made this revision. Of several it returns the one called first, which fits most easily.
+     * Empty if all candidates are needed for other revisions.
+     *
+     * @param makes whether an operation, executed now, makes exactly the events of the revision
+     * @param expiry the end of the lease whose keys were deleted, if it may have expired
+     */
+    Optional<Operation> maker(long revision, Predicate<Operation> makes, Optional<Operation> expiry) {
+        var candidates =
+                Stream.concat(all.stream(), expiry.stream()).filter(makes).toList();
+        able.put(revision, candidates);
+        return match(revision, new HashSet<>())
+                ? candidates.stream().min(Comparator.comparingLong(Operation::callNanos))
+                : Optional.empty();
+    }
+
+    private boolean match(long revision, Set<Operation> tried) {
+        for (var operation : able.getOrDefault(revision, List.of())) {
+            if (!tried.add(operation)) continue;
+            var other = made.get(operation);
+            if (other == null || match(other, tried)) {
+                made.put(operation, revision);
+                return true;
+            }
+        }
+        return false;
+    }
+}

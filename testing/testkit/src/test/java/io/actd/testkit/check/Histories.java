@@ -1,0 +1,139 @@
+package io.actd.testkit.check;
+
+import com.google.protobuf.Message;
+import io.actd.protocol.Refusal;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+
+/** Changed copies of histories, and questions about a history. */
+final class Histories {
+    private Histories() {}
+
+    static History withOperation(History history, int index, Operation operation) {
+        List<Operation> operations = new ArrayList<>(history.operations());
+        operations.set(index, operation);
+        return withOperations(history, operations);
+    }
+
+    static History withOperations(History history, List<Operation> operations) {
+        return new History(operations, history.log(), history.watches());
+    }
+
+    /** The copy has no watches, because their answers would reveal that the log was changed. */
+    static History withLog(History history, List<Event> log) {
+        return new History(history.operations(), log, List.of());
+    }
+
+    /** The copy has only this watch, and its answers came after all calls had ended. */
+    static History withWatch(History history, int index, List<WatchResponse> answers) {
+        List<History.Answer> late = answers.stream()
+                .map(answer -> new History.Answer(Long.MAX_VALUE - 1, answer))
+                .toList();
+        return withAnswers(history, index, late);
+    }
+
+    /** The copy has only this watch. */
+    static History withAnswers(History history, int index, List<History.Answer> answers) {
+        History.Watch watch = history.watches().get(index);
+        return new History(
+                history.operations(),
+                history.log(),
+                List.of(new History.Watch(
+                        watch.key(),
+                        watch.rangeEnd(),
+                        watch.from(),
+                        watch.puts(),
+                        watch.deletes(),
+                        watch.prevKv(),
+                        answers)));
+    }
+
+    static Operation with(Operation operation, Operation.Outcome outcome) {
+        return new Operation(
+                operation.client(),
+                operation.server(),
+                operation.request(),
+                operation.callNanos(),
+                operation.returnNanos(),
+                outcome);
+    }
+
+    static Operation at(Operation operation, long callNanos, long returnNanos) {
+        return new Operation(
+                operation.client(),
+                operation.server(),
+                operation.request(),
+                callNanos,
+                returnNanos,
+                operation.outcome());
+    }
+
+    static boolean isAnswered(Operation operation) {
+        return operation.outcome() instanceof Operation.Answered;
+    }
+
+    /** Whether this is a linearizable read of the newest state. */
+    static boolean isRead(Operation operation) {
+        return operation.request() instanceof RangeRequest range
+                && range.getRevision() == 0
+                && isAnswered(operation)
+                && !operation.isSerializable();
+    }
+
+    static Operation refused(Operation operation, Refusal why) {
+        return with(operation, new Operation.Refused(why.text()));
+    }
+
+    static boolean isAnsweredPut(Operation operation) {
+        return operation.request() instanceof PutRequest && isAnswered(operation);
+    }
+
+    static Message answer(Operation operation) {
+        return ((Operation.Answered) operation.outcome()).response();
+    }
+
+    static long revision(Operation operation) {
+        return Operation.revision(answer(operation));
+    }
+
+    static long revision(Event event) {
+        return event.getKv().getModRevision();
+    }
+
+    static boolean isPut(Event event) {
+        return event.getType() == Event.EventType.PUT;
+    }
+
+    static long lastRevision(History history) {
+        return history.log().isEmpty()
+                ? 1
+                : revision(history.log().get(history.log().size() - 1));
+    }
+
+    /** The newest revision answered before that time, found by a simple scan. */
+    static long completeAt(History history, long nanos) {
+        return history.operations().stream()
+                .filter(operation -> isAnswered(operation) && operation.returnNanos() < nanos)
+                .mapToLong(Histories::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /** The index of a random element that has the property; empty if no element has it. */
+    static <T> Optional<Integer> some(List<T> list, SplittableRandom random, Predicate<T> property) {
+        List<Integer> indices = new ArrayList<>();
+        for (int i = 0; i < list.size(); i++) {
+            if (property.test(list.get(i))) {
+                indices.add(i);
+            }
+        }
+        return indices.isEmpty() ? Optional.empty() : Optional.of(indices.get(random.nextInt(indices.size())));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.actd.testkit.check;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.actd.testkit.disk;
-
-/** A file or a directory on a simulated disk. */
-sealed interface SimulatedNode permits SimulatedDirectory, SimulatedFile {
-    /** A copy that holds, durably, what programs see here. */
-    SimulatedNode copy();
-}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.actd.testkit.disk;
-
-import org.jspecify.annotations.NullMarked;
