@@ -28,7 +28,7 @@ made_from "$dist" >"$dist/made-from"
 quiet='-Xlog:disable --enable-native-access=ALL-UNNAMED'
 [ "$jdk_feature" -lt 24 ] || quiet="$quiet --sun-misc-unsafe-memory-access=allow"
 # shellcheck disable=SC2086
-"$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${classpath#:}" io.actd.node.aot.Rehearsal "$launcher" "$work" "$option$work/cache" ||
+"$jdk/bin/java" $quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${classpath#:}" io.actd.node.aot.TrainingRun "$launcher" "$work" "$option$work/cache" ||
     echo "actd: the rehearsal was cut short, the first requests will be slower" >&2
 [ -s "$work/cache" ] || skip "the JVM wrote no cache"
 mv "$work/cache" "$cache.new" && mv "$cache.new" "$cache"

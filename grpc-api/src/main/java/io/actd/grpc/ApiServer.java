@@ -1,19 +1,20 @@
 package io.actd.grpc;
 
+import io.actd.actors.member.MemberApi;
 import io.actd.grpc.audit.AuditLog;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.CallChain;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.CallPipeline;
 import io.actd.grpc.call.MethodTable;
 import io.actd.grpc.concurrency.ElectionService;
-import io.actd.grpc.concurrency.Lines;
 import io.actd.grpc.concurrency.LockService;
+import io.actd.grpc.concurrency.WaitQueues;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.gateway.Gateway;
-import io.actd.grpc.http.HttpPages;
+import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.limit.OpenCallBudget;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.rpc.GrpcCalls;
+import io.actd.grpc.rpc.GrpcHandler;
 import io.actd.grpc.service.AuthService;
 import io.actd.grpc.service.ClusterService;
 import io.actd.grpc.service.HealthService;
@@ -23,9 +24,8 @@ import io.actd.grpc.service.MaintenanceService;
 import io.actd.grpc.service.Proposer;
 import io.actd.grpc.stream.WatchService;
 import io.actd.grpc.transport.ClientPort;
-import io.actd.grpc.transport.Endpoint;
-import io.actd.persistence.environment.Memory;
-import io.actd.actors.member.MemberApi;
+import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.Auth;
 import io.actd.protocol.api.Cluster;
 import io.actd.protocol.api.KV;
@@ -51,12 +51,12 @@ import org.apache.pekko.stream.SystemMaterializer;
 public final class ApiServer {
     private final ActorSystem<?> system;
     private final ApiConfig config;
-    private final Memory memory;
+    private final MemoryBudgets memory;
     private final Materializer materializer;
     private final ClientLimits limits;
-    private final CallChain chain;
-    private final GrpcCalls calls;
-    private final HttpPages pages;
+    private final CallPipeline chain;
+    private final GrpcHandler calls;
+    private final HttpEndpoints pages;
 
     /**
      * Loads many classes, so it is best done while the member joins its cluster.
@@ -70,20 +70,20 @@ public final class ApiServer {
         this.memory = member.memory();
         this.materializer = SystemMaterializer.get(system).materializer();
         this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
-        var access = new Access(member, config.login());
+        var access = new AccessControl(member, config.login());
         var table = methods(system, member, access, config, metrics, serving, limits);
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
-        this.chain = new CallChain(member, access::admit, metrics, system, config.electionTimeout(), audit);
+        this.chain = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
         var timeout = system.settings().config().getDuration("actd.api.request-patience");
-        this.calls = new GrpcCalls(table, chain, config.maxReceiveBytes(), materializer, member, limits, timeout);
+        this.calls = new GrpcHandler(table, chain, config.maxReceiveBytes(), materializer, member, limits, timeout);
         var gateway =
                 config.gateway() ? new Gateway(table, chain, config.maxReceiveBytes(), system, memory, timeout) : null;
-        this.pages = new HttpPages(member, config, metrics, materializer, gateway, serving);
+        this.pages = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
     }
 
     /** The whole API as one function, which any pekko-http server can serve. It never fails. */
-    public Function<HttpRequest, CompletionStage<HttpResponse>> handler(Traffic traffic) {
-        return new FrontDoor(calls, pages, materializer, traffic);
+    public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
+        return new RequestRouter(calls, pages, materializer, traffic);
     }
 
     /**
@@ -91,22 +91,22 @@ public final class ApiServer {
      *
      * @throws IOException if the address cannot be bound
      */
-    public ClientPort bind(Endpoint endpoint, Traffic traffic) throws IOException {
+    public ClientPort bind(ListenEndpoint endpoint, TrafficType traffic) throws IOException {
         return new ClientPort(endpoint, handler(traffic), system, config, memory, limits);
     }
 
     private static MethodTable methods(
             ActorSystem<?> system,
             MemberApi member,
-            Access access,
+            AccessControl access,
             ApiConfig config,
             ApiMetrics metrics,
             BooleanSupplier serving,
             ClientLimits limits) {
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
         var proposer = new Proposer(member, member, access, config.maxRequestBytes());
-        var openCalls = new OpenCallBudget(member.memory().of(Memory.Holder.OPEN_CALLS), limits);
-        var lines = new Lines(member, member, member, proposer, access, openCalls);
+        var openCalls = new OpenCallBudget(member.memory().of(MemoryBudgets.Budget.OPEN_CALLS), limits);
+        var lines = new WaitQueues(member, member, member, proposer, access, openCalls);
         var watches = new WatchService(member, access, member.memory(), limits, member.listExecutor());
         var table = new MethodTable(metrics);
         table.add(KV.description, new KvService(member, proposer, access, config, metrics, dispatcher));

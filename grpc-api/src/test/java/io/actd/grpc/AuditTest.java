@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.await;
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +15,7 @@ import com.google.protobuf.DynamicMessage;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.grpc.audit.AuditConfig.Kind;
 import io.actd.grpc.audit.AuditSink;
-import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.AuthConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -74,18 +74,18 @@ class AuditTest {
         }
     }
 
-    private LiveServer start(Set<Kind> kinds, String... prefixes) throws Exception {
+    private TestServer start(Set<Kind> kinds, String... prefixes) throws Exception {
         var wanted = Stream.of(prefixes).map(ByteString::copyFromUtf8).toList();
-        var config = ApiConfig.defaults("3.7.1").with(LoginConfig.DEFAULTS, new AuditConfig(lines, kinds, wanted));
-        return LiveServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api);
+        var config = ApiConfig.defaults("3.7.1").with(AuthConfig.DEFAULTS, new AuditConfig(lines, kinds, wanted));
+        return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api);
     }
 
-    private static void put(LiveServer server, String key, String value) {
+    private static void put(TestServer server, String key, String value) {
         var request = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
         server.call("etcdserverpb.KV/Put", request.build(), PutResponse.getDefaultInstance());
     }
 
-    private static RangeResponse get(LiveServer server, String key, String end) {
+    private static RangeResponse get(TestServer server, String key, String end) {
         var request = RangeRequest.newBuilder().setKey(bytes(key)).setRangeEnd(bytes(end));
         return server.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
     }
@@ -102,7 +102,7 @@ class AuditTest {
             assertTrue(line.get("address").asText().startsWith("127.0.0.1:"));
             assertTrue(line.get("us").asLong() >= 0);
             assertTrue(line.get("ts").asText().matches("20..-..-..T..:..:..\\....Z"), line.toString());
-            LiveServer.refusal(() -> get(server, "", ""));
+            TestServer.refusal(() -> get(server, "", ""));
             var refused = lines.next();
             assertEquals("InvalidArgument", refused.get("code").asText());
             assertEquals("etcdserver: key is not provided", refused.get("error").asText());
@@ -154,7 +154,7 @@ class AuditTest {
             lines.room = room;
             var waiting = CompletableFuture.runAsync(() -> put(server, "a", "1"), task -> new Thread(task).start());
             lines.room = CompletableFuture.completedFuture(null);
-            LiveServer.await("the other call", () -> get(server, "b", "").getCount() == 0);
+            TestServer.await("the other call", () -> get(server, "b", "").getCount() == 0);
             room.complete(null);
             waiting.get(60, TimeUnit.SECONDS);
             assertEquals(1, get(server, "a", "").getCount());
@@ -178,12 +178,12 @@ class AuditTest {
         }
     }
 
-    private static void call(LiveServer server, MethodDescriptor method) {
+    private static void call(TestServer server, MethodDescriptor method) {
         var type = method.isClientStreaming()
                 ? MethodType.BIDI_STREAMING
                 : method.isServerStreaming() ? MethodType.SERVER_STREAMING : MethodType.UNARY;
         var name = method.getService().getFullName() + "/" + method.getName();
-        var described = LiveServer.method(
+        var described = TestServer.method(
                 type,
                 name,
                 DynamicMessage.getDefaultInstance(method.getInputType()),

@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
  * a good call: nothing a request holds may end the connection.
  */
 class BadInputTest {
-    private static final ByteString GOOD = LiveServer.frame(
+    private static final ByteString GOOD = TestServer.frame(
             PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("v")).build());
 
-    private static LiveServer server;
+    private static TestServer server;
     private static HttpClient client;
 
     @BeforeAll
@@ -40,7 +40,7 @@ class BadInputTest {
         // With TLS, for Java's client does not speak HTTP/2 at once without.
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
             var context = certificates.server(false);
-            server = LiveServer.start(
+            server = TestServer.start(
                     dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
             client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)

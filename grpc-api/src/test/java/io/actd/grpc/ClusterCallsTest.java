@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.refusal;
+import static io.actd.grpc.TestServer.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,11 +34,11 @@ class ClusterCallsTest {
     private static final long UNKNOWN = 0xbadL;
     private static final String NOT_FOUND = "NOT_FOUND etcdserver: member not found";
 
-    private LiveServer server;
+    private TestServer server;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
+        server = TestServer.start(dir);
     }
 
     @AfterEach
@@ -159,10 +159,10 @@ class ClusterCallsTest {
                 refusal(() -> add(true, "http://127.0.0.1:23800")));
         assertEquals(
                 "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
-                refusal(() -> remove(LiveServer.MEMBER_ID)));
+                refusal(() -> remove(TestServer.MEMBER_ID)));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member",
-                refusal(() -> promote(LiveServer.MEMBER_ID)));
+                refusal(() -> promote(TestServer.MEMBER_ID)));
 
         var learner = add(true, "http://127.0.0.1:1").getMember().getID();
         assertEquals(
@@ -179,7 +179,7 @@ class ClusterCallsTest {
 
     @Test
     void leadership_goesToVotersOnly() { // spec MT-12
-        moveLeader(LiveServer.MEMBER_ID);
+        moveLeader(TestServer.MEMBER_ID);
         var bad = "FAILED_PRECONDITION etcdserver: bad leader transferee";
         assertEquals(bad, refusal(() -> moveLeader(UNKNOWN)));
         var learner = add(true, "http://127.0.0.1:1").getMember().getID();
@@ -188,7 +188,7 @@ class ClusterCallsTest {
                 "etcdserverpb.Maintenance/Status",
                 StatusRequest.getDefaultInstance(),
                 StatusResponse.getDefaultInstance());
-        assertEquals(LiveServer.MEMBER_ID, status.getLeader());
+        assertEquals(TestServer.MEMBER_ID, status.getLeader());
         assertFalse(status.getIsLearner());
         assertEquals(status.getRaftIndex(), status.getRaftAppliedIndex());
         assertTrue(status.getDbSize() > 0); // spec CT-20

@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,8 +45,8 @@ class CompactedRangeStreamTest {
 
     @Test
     void compactedMidway_someChunksThenCompacted(@TempDir Path dir) throws Exception { // spec RS-5
-        try (var server = LiveServer.start(dir)) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
             // More than client and server together buffer while the client does not read.
             for (int i = 0; i < PAIRS; i++) {
                 calls.put(PutRequest.newBuilder()
@@ -60,7 +60,7 @@ class CompactedRangeStreamTest {
                     .build();
             var call = server.channel()
                     .newCall(
-                            LiveServer.method(
+                            TestServer.method(
                                     MethodType.SERVER_STREAMING,
                                     "etcdserverpb.KV/RangeStream",
                                     all,

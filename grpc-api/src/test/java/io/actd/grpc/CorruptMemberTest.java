@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.refusal;
+import static io.actd.grpc.TestServer.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CorruptMemberTest {
     private static final String CORRUPT = "etcdserver: the data of this member is corrupt, it is being replaced";
 
-    private static HttpResponse<String> get(LiveServer server, String path) throws Exception {
+    private static HttpResponse<String> get(TestServer server, String path) throws Exception {
         try (var client = HttpClient.newHttpClient()) {
             var uri = URI.create("http://127.0.0.1:" + server.port() + path);
             return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
@@ -29,10 +29,10 @@ class CorruptMemberTest {
 
     @Test
     void storeIsCorrupt_memberAnswersNothingButHowItIs(@TempDir Path dir) throws Exception {
-        try (var server = LiveServer.start(dir)) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
             calls.put("k", "v");
-            var events = new Answered<WatchRequest, WatchResponse>();
+            var events = new ReceivedResponses<WatchRequest, WatchResponse>();
             var watch = StreamCallsTest.watch(server.channel(), events);
             watch.onNext(StreamCallsTest.create("k"));
             assertTrue(events.next().getCreated());

@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 class DefragmentTest {
     private static final int VALUE_BYTES = 100_000;
 
-    private LiveServer server;
+    private TestServer server;
     private File storeDir;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
+        server = TestServer.start(dir);
         storeDir = dir.resolve("member/snap").toFile();
         assertTrue(storeDir.isDirectory());
     }
@@ -77,9 +77,9 @@ class DefragmentTest {
     void muchSpaceOfRemovedRows_comesBackByItself() throws Exception {
         putAndCompact(300);
         var state = server.member().state();
-        LiveServer.await("the rows are removed", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
+        TestServer.await("the rows are removed", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
         // Asks the files, because the size in a status may be from before the Puts.
-        LiveServer.await("the files shrink", () -> bytesBelow(storeDir) < 50L * VALUE_BYTES);
+        TestServer.await("the files shrink", () -> bytesBelow(storeDir) < 50L * VALUE_BYTES);
     }
 
     private static long bytesBelow(File file) {
@@ -111,12 +111,12 @@ class DefragmentTest {
     }
 
     private String refused(DowngradeAction action, String version) {
-        return LiveServer.refusal(() -> downgrade(action, version));
+        return TestServer.refusal(() -> downgrade(action, version));
     }
 
     @Test
     void downgrade_isValidatedEnabledAndCancelled() throws Exception { // spec MT-16
-        LiveServer.await(
+        TestServer.await(
                 "the cluster version is decided",
                 () -> server.member().state().members().clusterVersion() != null);
         for (var version : List.of("3.6", "3.6.0", "3.6.0-rc.1", "3.6.1+more"))

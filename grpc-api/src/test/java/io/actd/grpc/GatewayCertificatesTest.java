@@ -2,7 +2,7 @@ package io.actd.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.AuthConfig;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.recorded.Certificates;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayCertificatesTest {
     @Test
     void overJson_itIsToldThatItIsNone(@TempDir Path dir) throws Exception { // spec wire.md §8.6, A-33
-        var login = new LoginConfig(LoginConfig.DEFAULTS.tokens(), true, 4);
+        var login = new AuthConfig(AuthConfig.DEFAULTS.tokens(), true, 4);
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
-                var server = LiveServer.start(
+                var server = TestServer.start(
                         dir,
                         ApiConfig.defaults("3.7.1").with(login, null),
                         ApiMetrics.NONE,
@@ -46,7 +46,7 @@ class GatewayCertificatesTest {
         }
     }
 
-    private static HttpResponse<String> post(LiveServer server, HttpClient client, String path, String body)
+    private static HttpResponse<String> post(TestServer server, HttpClient client, String path, String body)
             throws Exception {
         var request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port() + "/v3/auth/" + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body));

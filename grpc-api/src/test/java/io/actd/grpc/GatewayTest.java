@@ -38,14 +38,14 @@ import org.slf4j.LoggerFactory;
 
 /** JSON over HTTP, beyond what was recorded: TLS with HTTP/2, long answers, clients that leave. */
 class GatewayTest {
-    private static LiveServer server;
+    private static TestServer server;
     private static HttpClient client;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
             var context = certificates.server(false);
-            server = LiveServer.start(
+            server = TestServer.start(
                     dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, api -> api, context, "");
             client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)
@@ -164,10 +164,10 @@ class GatewayTest {
             other.sendAsync(
                     post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(name + "2}")),
                     HttpResponse.BodyHandlers.ofString());
-            LiveServer.await("in line", () -> count("lock/") == 2);
+            TestServer.await("in line", () -> count("lock/") == 2);
             other.shutdownNow();
         }
-        LiveServer.await("the key goes", () -> count("lock/") == 1);
+        TestServer.await("the key goes", () -> count("lock/") == 1);
     }
 
     @Test
@@ -178,7 +178,7 @@ class GatewayTest {
         var waiter = client.sendAsync(
                 post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(name + ",\"lease\":77}")),
                 HttpResponse.BodyHandlers.ofString());
-        LiveServer.await("in line", () -> count("revoked/") == 2);
+        TestServer.await("in line", () -> count("revoked/") == 2);
         post("/v3/lease/revoke", "{\"ID\":77}");
         var body = waiter.get(20, TimeUnit.SECONDS).body();
         assertTrue(body.contains("mutex: session is expired"), body);
@@ -190,9 +190,9 @@ class GatewayTest {
         post("/v3/lock/lock", lock);
         var second = client.sendAsync(
                 post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(lock)), HttpResponse.BodyHandlers.ofString());
-        LiveServer.await("in line", () -> count("cancelled/") == 2);
+        TestServer.await("in line", () -> count("cancelled/") == 2);
         second.cancel(true);
-        LiveServer.await("the key goes", () -> count("cancelled/") == 1);
+        TestServer.await("the key goes", () -> count("cancelled/") == 1);
     }
 
     @Test
@@ -208,7 +208,7 @@ class GatewayTest {
                 client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).get(30, TimeUnit.SECONDS);
         assertEquals(504, late.statusCode());
         assertEquals("{\"code\":4,\"message\":\"context deadline exceeded\"}", late.body());
-        LiveServer.await("the key goes", () -> count("late/") == 1);
+        TestServer.await("the key goes", () -> count("late/") == 1);
     }
 
     /** As etcd 3.7.1 answers. */

@@ -1,10 +1,10 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -39,13 +39,13 @@ class LargeResponseTest {
             .build();
     private static final String TOO_MANY_REQUESTS = "UNKNOWN etcdserver: too many requests";
 
-    private LiveServer server;
-    private Calls calls;
+    private TestServer server;
+    private TestCalls calls;
 
     @BeforeEach
     void fill(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
-        calls = new Calls(server);
+        server = TestServer.start(dir);
+        calls = new TestCalls(server);
         for (int i = 0; i < KEYS; i++) {
             calls.put(PutRequest.newBuilder()
                     .setKey(bytes("k" + i))
@@ -60,7 +60,7 @@ class LargeResponseTest {
     }
 
     /** Leaves so many bytes of a share free. */
-    private void exhaust(Memory.Holder holder, long freeBytes) {
+    private void exhaust(MemoryBudgets.Budget holder, long freeBytes) {
         var share = server.member().memory().of(holder);
         share.take(share.limitBytes() - freeBytes);
     }
@@ -68,7 +68,7 @@ class LargeResponseTest {
     @Test
     void writeTxnLargerThanTheFreeMemory_eachOperationSeesTheOnesBeforeIt() {
         var before = calls.range(ALL).getKvsList();
-        exhaust(Memory.Holder.REPLIES, 1_500_000);
+        exhaust(MemoryBudgets.Budget.REPLIES, 1_500_000);
         var range = RequestOp.newBuilder().setRequestRange(ALL);
         var response = calls.txn(TxnRequest.newBuilder()
                 .addSuccess(range)
@@ -109,46 +109,46 @@ class LargeResponseTest {
 
     @Test
     void noMemoryForTheResponse_errorSaysThatTheWriteWasApplied() {
-        exhaust(Memory.Holder.REPLIES, 100_000);
+        exhaust(MemoryBudgets.Budget.REPLIES, 100_000);
         assertEquals(
                 "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
-                LiveServer.refusal(() -> calls.delete(DELETE_ALL)));
+                TestServer.refusal(() -> calls.delete(DELETE_ALL)));
         assertEquals(0, calls.range(ALL).getCount());
     }
 
     @Test
     void noMemoryForResponses_aWriteWithASmallResponseIsStillAnswered() {
         calls.put("small", "old");
-        exhaust(Memory.Holder.REPLIES, 0);
+        exhaust(MemoryBudgets.Budget.REPLIES, 0);
         var put = PutRequest.newBuilder().setKey(bytes("small")).setPrevKv(true);
         assertEquals(bytes("old"), calls.put(put.build()).getPrevKv().getValue());
     }
 
     @Test
     void noMemoryForARead_tooManyRequests() {
-        exhaust(Memory.Holder.REPLIES, 100_000);
+        exhaust(MemoryBudgets.Budget.REPLIES, 100_000);
         var txn = TxnRequest.newBuilder();
         for (int i = 0; i < KEYS; i++) {
             txn.addSuccess(RequestOp.newBuilder()
                     .setRequestRange(RangeRequest.newBuilder().setKey(bytes("k" + i))));
         }
-        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.txn(txn.build())));
-        var stream = LiveServer.unary("etcdserverpb.KV/RangeStream", ALL, RangeStreamResponse.getDefaultInstance());
-        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> ClientCalls.blockingServerStreamingCall(
+        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> calls.txn(txn.build())));
+        var stream = TestServer.unary("etcdserverpb.KV/RangeStream", ALL, RangeStreamResponse.getDefaultInstance());
+        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> ClientCalls.blockingServerStreamingCall(
                         server.channel(), stream, CallOptions.DEFAULT, ALL)
                 .next()));
     }
 
     @Test
     void waitingRequests_countInBytes_butStatusIsAlwaysServed() {
-        exhaust(Memory.Holder.CALLS, 10_000);
+        exhaust(MemoryBudgets.Budget.CALLS, 10_000);
         assertEquals(0, calls.get("short").getCount());
-        assertEquals(TOO_MANY_REQUESTS, LiveServer.refusal(() -> calls.get("long".repeat(10_000))));
-        server.member().memory().of(Memory.Holder.CALLS).take(10_000);
+        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> calls.get("long".repeat(10_000))));
+        server.member().memory().of(MemoryBudgets.Budget.CALLS).take(10_000);
         var request = StatusRequest.getDefaultInstance();
-        var status = LiveServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
+        var status = TestServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
         assertEquals(
-                LiveServer.MEMBER_ID,
+                TestServer.MEMBER_ID,
                 ClientCalls.blockingUnaryCall(server.channel(), status, CallOptions.DEFAULT, request)
                         .getLeader());
     }

@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
-import static io.actd.grpc.LiveServer.refusal;
+import static io.actd.grpc.TestServer.bytes;
+import static io.actd.grpc.TestServer.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,17 +42,17 @@ class LearnerTest {
     private static final List<String> SERVED =
             List.of("etcdserverpb.Maintenance.Status", "etcdserverpb.Maintenance.Snapshot");
 
-    private static LiveServer server;
-    private static Calls calls;
+    private static TestServer server;
+    private static TestCalls calls;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        var view = new CompletableFuture<PretendingMember>();
-        server = LiveServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
-            view.complete(new PretendingMember(api));
+        var view = new CompletableFuture<FaultInjectingMember>();
+        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
+            view.complete(new FaultInjectingMember(api));
             return view.join();
         });
-        calls = new Calls(server);
+        calls = new TestCalls(server);
         calls.put("k", "v");
         var request = MemberAddRequest.newBuilder()
                 .addPeerURLs("http://127.0.0.1:1")
@@ -84,7 +84,7 @@ class LearnerTest {
     void everyOtherCall_isRefused(MethodDescriptor method) {
         var name = method.getService().getFullName() + "/" + method.getName();
         var none = Empty.getDefaultInstance(); // of each request the fields are left out
-        var called = LiveServer.method(MethodType.SERVER_STREAMING, name, none, none);
+        var called = TestServer.method(MethodType.SERVER_STREAMING, name, none, none);
         var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: rpc not supported for learner",
@@ -95,7 +95,7 @@ class LearnerTest {
     @Test
     void snapshot_isServed() {
         var request = SnapshotRequest.getDefaultInstance();
-        var called = LiveServer.method(
+        var called = TestServer.method(
                 MethodType.SERVER_STREAMING,
                 "etcdserverpb.Maintenance/Snapshot",
                 request,

@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.await;
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +10,7 @@ import com.google.protobuf.MessageLite;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.Limit;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -58,11 +58,11 @@ class LimitsTest {
         }
     };
 
-    private LiveServer start(int connections, String settings) throws Exception {
+    private TestServer start(int connections, String settings) throws Exception {
         return start(connections, 0, settings);
     }
 
-    private LiveServer start(int connections, int streams, String settings) throws Exception {
+    private TestServer start(int connections, int streams, String settings) throws Exception {
         var defaults = ApiConfig.defaults("3.7.1");
         var config = new ApiConfig(
                 defaults.serverVersion(),
@@ -80,11 +80,11 @@ class LimitsTest {
                 true,
                 defaults.login(),
                 null);
-        return LiveServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
+        return TestServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
     }
 
     /** A bare HTTP/2 connection. */
-    private static Socket connect(LiveServer server) throws IOException {
+    private static Socket connect(TestServer server) throws IOException {
         var socket = new Socket("127.0.0.1", server.port());
         socket.setSoTimeout(20_000);
         socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -147,9 +147,9 @@ class LimitsTest {
     @Test
     void many_calls_on_one_connection() throws Exception {
         try (var server = start(0, "")) {
-            var watches = new ArrayList<Answered<WatchRequest, WatchResponse>>();
+            var watches = new ArrayList<ReceivedResponses<WatchRequest, WatchResponse>>();
             for (int i = 0; i < 300; i++) {
-                var watch = new Answered<WatchRequest, WatchResponse>();
+                var watch = new ReceivedResponses<WatchRequest, WatchResponse>();
                 StreamCallsTest.watch(server.channel(), watch).onNext(StreamCallsTest.create("k"));
                 watches.add(watch);
             }
@@ -192,7 +192,8 @@ class LimitsTest {
             for (int refused = 0; refused < 6; refused++) assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
             await("a count of each", () -> met.getOrDefault(Limit.CALLS, 0) >= 6);
             assertEquals(
-                    2, new Calls(server).put("other", "connection").getHeader().getRevision());
+                    2,
+                    new TestCalls(server).put("other", "connection").getHeader().getRevision());
         }
     }
 
@@ -220,7 +221,7 @@ class LimitsTest {
     @Test
     void idle_connections_but_not_quiet_watches() throws Exception {
         try (var server = start(0, "actd.api.server.idle-timeout = 3 s")) {
-            var answers = new Answered<WatchRequest, WatchResponse>();
+            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
             assertTrue(answers.next().getCreated());
             try (var socket = connect(server)) {
@@ -241,7 +242,11 @@ class LimitsTest {
             await("a count", () -> met.containsKey(Limit.BODY));
             await(
                     "memory",
-                    () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() == 0);
+                    () -> server.member()
+                                    .memory()
+                                    .of(MemoryBudgets.Budget.REQUESTS)
+                                    .heldBytes()
+                            == 0);
         }
     }
 
@@ -259,7 +264,7 @@ class LimitsTest {
     void incompleteRequestsOfOneConnection_leaveRoomForOthers() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
-            var requests = server.member().memory().of(Memory.Holder.REQUESTS);
+            var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
             long taken = requests.limitBytes() - 400_000;
             requests.take(taken);
             var incomplete = Arrays.copyOf(new byte[] {0, 0, 1, 0, 0}, 10_000);
@@ -268,7 +273,7 @@ class LimitsTest {
                 send(socket, DATA, 0, 2 * i + 1, incomplete);
             }
             for (int i = 0; i < 50 + 15; i++) next(socket, HEADERS); // all responses begin, and some fail
-            var answers = new Answered<WatchRequest, WatchResponse>();
+            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k".repeat(30_000)));
             assertTrue(answers.next().getCreated());
             requests.free(taken);
@@ -283,7 +288,7 @@ class LimitsTest {
                     .setKey(bytes("k"))
                     .setValue(bytes("v".repeat(20_000)))
                     .build();
-            byte[] message = LiveServer.frame(put).toArray();
+            byte[] message = TestServer.frame(put).toArray();
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, Arrays.copyOf(message, 10_000));
             ask(
@@ -292,16 +297,18 @@ class LimitsTest {
                     "/etcdserverpb.KV/Range",
                     RangeRequest.newBuilder().setKey(put.getKey()).build());
             next(socket, DATA);
-            assertEquals(0, new Calls(server).get("k").getCount());
+            assertEquals(0, new TestCalls(server).get("k").getCount());
 
             send(socket, DATA, 1, 1, Arrays.copyOfRange(message, 10_000, message.length));
             next(socket, DATA);
-            assertEquals(put.getValue(), new Calls(server).get("k").getKvs(0).getValue());
+            assertEquals(
+                    put.getValue(), new TestCalls(server).get("k").getKvs(0).getValue());
             var memory = server.member().memory();
             await(
                     "memory",
-                    () -> memory.of(Memory.Holder.REQUESTS).heldBytes()
-                                    + memory.of(Memory.Holder.CONNECTIONS).heldBytes()
+                    () -> memory.of(MemoryBudgets.Budget.REQUESTS).heldBytes()
+                                    + memory.of(MemoryBudgets.Budget.CONNECTIONS)
+                                            .heldBytes()
                             == 0);
         }
     }
@@ -310,12 +317,12 @@ class LimitsTest {
     void idleStreamsOfOneConnection_areLimited_andLeaveRoomForOthers() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
-            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             memory.take(memory.limitBytes() - 400_000);
             for (int i = 0; i < 100; i++)
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
             await("a count", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
-            var answers = new Answered<WatchRequest, WatchResponse>();
+            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
             assertTrue(answers.next().getCreated());
         }
@@ -325,7 +332,7 @@ class LimitsTest {
     @Test
     void answers_that_are_not_read() throws Exception {
         try (var server = start(0, "")) {
-            var calls = new Calls(server);
+            var calls = new TestCalls(server);
             var large = PutRequest.newBuilder()
                     .setKey(bytes("large"))
                     .setValue(ByteString.copyFrom(new byte[1 << 20]))
@@ -333,7 +340,7 @@ class LimitsTest {
                     .build();
             calls.put(large);
             var get = RangeRequest.newBuilder().setKey(large.getKey()).build();
-            var replies = server.member().memory().of(Memory.Holder.REPLIES);
+            var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
             try (var socket = connect(server)) {
                 int asked = (int) (replies.limitBytes() >> 20) + 10;
                 for (int i = 0; i < asked; i++) ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
@@ -343,13 +350,13 @@ class LimitsTest {
 
                 long rest = replies.limitBytes();
                 replies.take(rest);
-                assertEquals("UNKNOWN etcdserver: too many requests", LiveServer.refusal(() -> calls.range(get)));
+                assertEquals("UNKNOWN etcdserver: too many requests", TestServer.refusal(() -> calls.range(get)));
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
                 // The command was carried out, and only its answer is lost.
                 assertEquals(
                         "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
-                        LiveServer.refusal(() -> calls.put(large)));
+                        TestServer.refusal(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
                 replies.free(rest);
             }
@@ -362,11 +369,11 @@ class LimitsTest {
     @Test
     void short_answers_that_are_not_read() throws Exception {
         try (var server = start(0, "")) {
-            var calls = new Calls(server);
+            var calls = new TestCalls(server);
             int length = 30_000;
             calls.put("k", "v".repeat(length));
             var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
-            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
                 for (int i = 0; i < memory.limitBytes() / length + 20; i++)
                     ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
@@ -383,17 +390,17 @@ class LimitsTest {
     @ValueSource(ints = {2, 30})
     void a_large_answer_that_stalls_is_counted_by_its_connection(int values) throws Exception {
         try (var server = start(0, "actd.api.request-patience = 2 s")) {
-            var calls = new Calls(server);
+            var calls = new TestCalls(server);
             for (int i = 0; i < values; i++) calls.put("k" + i, "v".repeat(100_000));
             var get = RangeRequest.newBuilder()
                     .setKey(bytes("k"))
                     .setRangeEnd(bytes("l"))
                     .build();
-            var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+            var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
                 ask(socket, 1, "/etcdserverpb.KV/Range", get);
                 await("a count", () -> memory.heldBytes() > 30_000);
-                var replies = server.member().memory().of(Memory.Holder.REPLIES);
+                var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
                 assertEquals(values == 2, replies.heldBytes() == 0, "only a long range has more to read");
             }
             await("memory", () -> memory.heldBytes() == 0);
@@ -404,9 +411,9 @@ class LimitsTest {
     void a_large_answer_frees_its_memory_when_it_is_sent_or_reset() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
-            new Calls(server).put("k", "v".repeat(100_000));
+            new TestCalls(server).put("k", "v".repeat(100_000));
             var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
-            var replies = server.member().memory().of(Memory.Holder.REPLIES);
+            var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
             ask(socket, 1, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
             assertTrue(replies.heldBytes() > 100_000);
@@ -480,7 +487,7 @@ class LimitsTest {
     /** A whole request, whose answer is never read. */
     private static void ask(Socket socket, int stream, String path, MessageLite request) throws IOException {
         send(socket, HEADERS, 4, stream, headers(path));
-        send(socket, DATA, 1, stream, LiveServer.frame(request).toArray());
+        send(socket, DATA, 1, stream, TestServer.frame(request).toArray());
     }
 
     /** HPACK with the names of its own table; nothing is remembered. */

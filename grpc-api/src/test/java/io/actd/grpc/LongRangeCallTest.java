@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +29,7 @@ class LongRangeCallTest {
     private static final RangeRequest.Builder ALL =
             RangeRequest.newBuilder().setKey(bytes("k")).setRangeEnd(bytes("l"));
 
-    private static void fill(Calls calls) {
+    private static void fill(TestCalls calls) {
         for (int from = 0; from < KEYS; from += KEYS_PER_TXN) {
             var txn = TxnRequest.newBuilder();
             for (int i = from; i < from + KEYS_PER_TXN; i++) {
@@ -52,8 +52,8 @@ class LongRangeCallTest {
 
     @Test
     void longRanges_areAnsweredAsAnyOther(@TempDir Path dir) throws Exception { // spec RG-4 to RG-13
-        try (var server = LiveServer.start(dir)) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
             fill(calls);
             var all = calls.range(ALL.build());
             assertEquals(KEYS, all.getCount());
@@ -82,28 +82,28 @@ class LongRangeCallTest {
 
     @Test
     void compactedRevision_refusedBeforeAnythingIsSent(@TempDir Path dir) throws Exception {
-        try (var server = LiveServer.start(dir)) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
             fill(calls);
             calls.compact(10, true);
             assertEquals(
                     "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",
-                    LiveServer.refusal(
+                    TestServer.refusal(
                             () -> calls.range(ALL.clone().setRevision(9).build())));
         }
     }
 
     @Test
     void clientThatLeavesMidway_holdsNothingUp(@TempDir Path dir) throws Exception {
-        try (var server = LiveServer.start(dir)) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(dir)) {
+            var calls = new TestCalls(server);
             fill(calls);
             var others = server.newChannel();
             var left = new ArrayList<Future<RangeResponse>>();
             for (int i = 0; i < 50; i++) {
                 var request = ALL.build();
                 var call = others.newCall(
-                        LiveServer.unary("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance()),
+                        TestServer.unary("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance()),
                         CallOptions.DEFAULT);
                 left.add(ClientCalls.futureUnaryCall(call, request));
             }

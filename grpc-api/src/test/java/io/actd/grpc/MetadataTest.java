@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The metadata of calls and answers (spec requests.md). */
 class MetadataTest {
     private static final Map<String, Integer> REQUESTS = new ConcurrentHashMap<>();
-    private static LiveServer server;
+    private static TestServer server;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
@@ -47,7 +47,7 @@ class MetadataTest {
                 REQUESTS.merge((stream ? "stream " : "unary ") + version, 1, Integer::sum);
             }
         };
-        server = LiveServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
+        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
     }
 
     @AfterAll
@@ -64,7 +64,7 @@ class MetadataTest {
         var headers = new ArrayList<String>();
         var call = server.channel()
                 .newCall(
-                        LiveServer.unary("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance()),
+                        TestServer.unary("etcdserverpb.KV/Put", request, PutResponse.getDefaultInstance()),
                         CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
@@ -117,7 +117,7 @@ class MetadataTest {
     /** pekko-http alone ends the connection beyond 8 192 characters or 64 fields; etcd answers. */
     @Test
     void muchMetadata_isTaken_andAWatchOnTheSameConnectionLivesOn() throws Exception {
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("watched"));
         assertTrue(answers.next().getCreated());
 
@@ -129,14 +129,14 @@ class MetadataTest {
         var channel =
                 ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
         var put = PutRequest.newBuilder().setKey(bytes("watched")).build();
-        var method = LiveServer.unary("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
+        var method = TestServer.unary("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
         ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put);
         assertEquals(1, answers.next().getEventsCount());
 
         metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(2 << 20));
         assertEquals(
                 "RESOURCE_EXHAUSTED actd: received metadata larger than max (2097152 bytes, 250 fields)",
-                LiveServer.refusal(() -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put)));
+                TestServer.refusal(() -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put)));
         server.call("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
         assertEquals(1, answers.next().getEventsCount());
         answers.cancel();
@@ -155,7 +155,7 @@ class MetadataTest {
         metadata.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.5");
         var versioned =
                 ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         StreamCallsTest.watch(versioned, answers).onNext(StreamCallsTest.create("k"));
         assertTrue(answers.next().getCreated());
         answers.cancel();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OpenApiTest {
     @Test
     void document_isSoundAndSaysWhatIsServed(@TempDir Path dir) throws Exception {
-        try (var server = LiveServer.start(dir);
+        try (var server = TestServer.start(dir);
                 var client = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/openapi.json"));
             var text = client.send(request.build(), HttpResponse.BodyHandlers.ofString())

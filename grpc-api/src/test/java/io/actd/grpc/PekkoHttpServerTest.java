@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PekkoHttpServerTest {
     @Test
     void stockServer_servesUnaryCallsStreamsAndJson(@TempDir Path dir) throws Exception {
-        try (var member = LiveServer.start(dir);
+        try (var member = TestServer.start(dir);
                 var http = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {
@@ -35,7 +35,7 @@ class PekkoHttpServerTest {
             int port = Http.get(member.system())
                     .newServerAt("127.0.0.1", 0)
                     .withSettings(defaults.withEnableHttp2(true))
-                    .bind(member.api().handler(Traffic.ALL)::apply)
+                    .bind(member.api().handler(TrafficType.ALL)::apply)
                     .toCompletableFuture()
                     .get()
                     .localAddress()
@@ -44,7 +44,7 @@ class PekkoHttpServerTest {
                     .usePlaintext()
                     .build();
             try {
-                var events = new Answered<WatchRequest, WatchResponse>();
+                var events = new ReceivedResponses<WatchRequest, WatchResponse>();
                 StreamCallsTest.watch(channel, events).onNext(StreamCallsTest.create("k"));
                 assertTrue(events.next().getCreated());
 
@@ -52,7 +52,7 @@ class PekkoHttpServerTest {
                         .setKey(bytes("k"))
                         .setValue(bytes("v"))
                         .build();
-                var method = LiveServer.unary("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
+                var method = TestServer.unary("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
                 ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put);
                 assertEquals(put.getValue(), events.next().getEvents(0).getKv().getValue());
 

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.limit.RequestBuffer;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
 class RequestBufferTest {
     @Test
     void chunksOfOneByte_countWithTheirObjects_untilTheyAreTaken() {
-        var memory = Memory.unlimited();
+        var memory = MemoryBudgets.unlimited();
         var buffer = new RequestBuffer(memory);
         for (int i = 0; i < 1000; i++) buffer.add(ByteString.fromInts(i));
         assertTrue(buffer.tryReserve(0));

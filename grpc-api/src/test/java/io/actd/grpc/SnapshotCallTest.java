@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code Maintenance.Snapshot} (spec MT-13). Tests with real processes show that etcd accepts the file. */
 class SnapshotCallTest {
-    private static final MethodDescriptor<SnapshotRequest, SnapshotResponse> SNAPSHOT = LiveServer.method(
+    private static final MethodDescriptor<SnapshotRequest, SnapshotResponse> SNAPSHOT = TestServer.method(
             MethodType.SERVER_STREAMING,
             "etcdserverpb.Maintenance/Snapshot",
             SnapshotRequest.getDefaultInstance(),
@@ -46,7 +46,7 @@ class SnapshotCallTest {
     @TempDir
     Path directory;
 
-    private static Iterator<SnapshotResponse> snapshot(LiveServer server) {
+    private static Iterator<SnapshotResponse> snapshot(TestServer server) {
         return ClientCalls.blockingServerStreamingCall(
                 server.channel(), SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance());
     }
@@ -89,8 +89,8 @@ class SnapshotCallTest {
 
     @Test
     void snapshot_holdsWhatWasAnsweredBefore_howeverLong() throws Exception {
-        try (var server = LiveServer.start(directory.resolve("member"))) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(directory.resolve("member"))) {
+            var calls = new TestCalls(server);
             for (int round = 0; round < 30; round++) {
                 var value = ByteString.copyFrom(new byte[1 << (round % 21)]);
                 calls.put(PutRequest.newBuilder()
@@ -110,8 +110,8 @@ class SnapshotCallTest {
     /** Its length is announced before it is read; so keys written or compacted meanwhile must not change it. */
     @Test
     void snapshot_isWhole_whileKeysAreWrittenAndCompacted() throws Exception {
-        try (var server = LiveServer.start(directory.resolve("member"))) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(directory.resolve("member"))) {
+            var calls = new TestCalls(server);
             var ending = new AtomicBoolean();
             var writer = Thread.ofPlatform().start(() -> {
                 for (int i = 0; !ending.get(); i++) {
@@ -136,8 +136,8 @@ class SnapshotCallTest {
 
     @Test
     void clientsThatLeave_holdNothing() throws Exception {
-        try (var server = LiveServer.start(directory.resolve("member"))) {
-            var calls = new Calls(server);
+        try (var server = TestServer.start(directory.resolve("member"))) {
+            var calls = new TestCalls(server);
             var value = ByteString.copyFrom(new byte[1 << 20]);
             for (int i = 0; i < 12; i++) {
                 calls.put(PutRequest.newBuilder()
@@ -145,7 +145,7 @@ class SnapshotCallTest {
                         .setValue(value)
                         .build());
             }
-            var replies = server.member().memory().of(io.actd.persistence.environment.Memory.Holder.REPLIES);
+            var replies = server.member().memory().of(io.actd.persistence.environment.MemoryBudgets.Budget.REPLIES);
             var open = new ArrayList<io.grpc.ManagedChannel>();
             for (int i = 0; i < 5; i++) {
                 var channel = server.newChannel();
@@ -156,13 +156,13 @@ class SnapshotCallTest {
             }
             assertTrue(replies.heldBytes() > 0);
             open.forEach(io.grpc.ManagedChannel::shutdownNow);
-            LiveServer.await("all is given back", () -> replies.heldBytes() == 0);
+            TestServer.await("all is given back", () -> replies.heldBytes() == 0);
         }
     }
 
     @Test
     void onlyRoot_mayTakeOne() throws Exception { // spec A-…: role root
-        try (var server = LiveServer.start(directory.resolve("member"))) {
+        try (var server = TestServer.start(directory.resolve("member"))) {
             server.call(
                     "etcdserverpb.Auth/UserAdd",
                     AuthUserAddRequest.newBuilder()
@@ -185,15 +185,15 @@ class SnapshotCallTest {
                     "etcdserverpb.Auth/AuthEnable",
                     AuthEnableRequest.getDefaultInstance(),
                     AuthEnableResponse.getDefaultInstance());
-            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", LiveServer.refusal(() -> snapshot(server)
+            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", TestServer.refusal(() -> snapshot(server)
                     .next()));
         }
     }
 
     @Test
     void manySnapshots_atOnce() throws Exception {
-        try (var server = LiveServer.start(directory.resolve("member"))) {
-            new Calls(server).put("k", "v");
+        try (var server = TestServer.start(directory.resolve("member"))) {
+            new TestCalls(server).put("k", "v");
             var all = List.of(snapshot(server), snapshot(server), snapshot(server), snapshot(server));
             for (var each : all) assertEquals(1, rows(save(each), "key").size());
         }

@@ -1,17 +1,18 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.await;
-import static io.actd.grpc.LiveServer.bytes;
-import static io.actd.grpc.LiveServer.refusal;
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
+import static io.actd.grpc.TestServer.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.Memory.Holder;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -27,7 +28,6 @@ import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.UserAddOptions;
-import io.actd.persistence.state.Command;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
@@ -41,19 +41,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients can make a member keep on its heap is limited, and they can free it again at the limit. */
 class StateLimitsTest {
-    private static final String NO_SPACE = "RESOURCE_EXHAUSTED " + Refusal.NO_SPACE.text();
-    private static final String AUTH_FULL = "RESOURCE_EXHAUSTED " + Refusal.AUTH_STORE_FULL.text();
+    private static final String NO_SPACE = "RESOURCE_EXHAUSTED " + EtcdError.NO_SPACE.text();
+    private static final String AUTH_FULL = "RESOURCE_EXHAUSTED " + EtcdError.AUTH_STORE_FULL.text();
     private static final String LONG = "x".repeat(2_000);
 
-    private final Memory memory =
-            Memory.ofHeap(1 << 30).withLimit(Holder.STATE, 20_000).withLimit(Holder.AUTH, 50_000);
-    private LiveServer server;
-    private Calls calls;
+    private final MemoryBudgets memory =
+            MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.STATE, 20_000).withLimit(Budget.AUTH, 50_000);
+    private TestServer server;
+    private TestCalls calls;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir, memory);
-        calls = new Calls(server);
+        server = TestServer.start(dir, memory);
+        calls = new TestCalls(server);
     }
 
     @AfterEach
@@ -63,26 +63,26 @@ class StateLimitsTest {
 
     @Test
     void keysFillTheirShare_deleteAndCompactFreeIt() {
-        assertEquals(NO_SPACE, firstError(Holder.STATE, i -> calls.put(i + LONG, "")));
+        assertEquals(NO_SPACE, firstError(Budget.STATE, i -> calls.put(i + LONG, "")));
         assertTrue(server.member().state().alarms().any(AlarmType.NOSPACE));
 
         var all = DeleteRangeRequest.newBuilder().setKey(bytes("\0")).setRangeEnd(bytes("\0"));
         calls.compact(calls.delete(all.build()).getHeader().getRevision(), true);
-        alarm(AlarmRequest.AlarmAction.DEACTIVATE, LiveServer.MEMBER_ID, AlarmType.NOSPACE);
+        alarm(AlarmRequest.AlarmAction.DEACTIVATE, TestServer.MEMBER_ID, AlarmType.NOSPACE);
         for (int i = 0; i < 5; i++) calls.put("new" + i + LONG, "");
     }
 
     @Test
     void leasesFillTheirShare_revokeFreesIt() {
-        assertEquals(NO_SPACE, firstError(Holder.STATE, i -> calls.grant(600, i + 1)));
+        assertEquals(NO_SPACE, firstError(Budget.STATE, i -> calls.grant(600, i + 1)));
         call("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(1));
-        alarm(AlarmRequest.AlarmAction.DEACTIVATE, LiveServer.MEMBER_ID, AlarmType.NOSPACE);
+        alarm(AlarmRequest.AlarmAction.DEACTIVATE, TestServer.MEMBER_ID, AlarmType.NOSPACE);
         calls.grant(600, 1);
     }
 
     @Test
     void concurrentPuts_doNotExceedTheLimitTogether() throws InterruptedException {
-        var put = LiveServer.unary("etcdserverpb.KV/Put", PutRequest.getDefaultInstance(), Empty.getDefaultInstance());
+        var put = TestServer.unary("etcdserverpb.KV/Put", PutRequest.getDefaultInstance(), Empty.getDefaultInstance());
         var responses = IntStream.range(0, 300)
                 .mapToObj(i -> ClientCalls.futureUnaryCall(
                         server.channel().newCall(put, CallOptions.DEFAULT),
@@ -112,7 +112,7 @@ class StateLimitsTest {
 
     @Test
     void usersFillTheirShare_keysAreStillWritten_andDeleteFreesIt() {
-        assertEquals(AUTH_FULL, firstError(Holder.AUTH, this::addUser));
+        assertEquals(AUTH_FULL, firstError(Budget.AUTH, this::addUser));
         calls.put("key", "value");
         call("Auth/UserDelete", AuthUserDeleteRequest.newBuilder().setName(0 + LONG));
         addUser(0);
@@ -120,7 +120,7 @@ class StateLimitsTest {
 
     @Test
     void rolesFillTheirShare() {
-        assertEquals(AUTH_FULL, firstError(Holder.AUTH, i -> addRole(i + LONG)));
+        assertEquals(AUTH_FULL, firstError(Budget.AUTH, i -> addRole(i + LONG)));
     }
 
     @Test
@@ -128,9 +128,9 @@ class StateLimitsTest {
         addRole("role");
         assertEquals(
                 AUTH_FULL,
-                firstError(Holder.AUTH, i -> grant(Permission.newBuilder().setKey(bytes(i + LONG)))));
+                firstError(Budget.AUTH, i -> grant(Permission.newBuilder().setKey(bytes(i + LONG)))));
         call("Auth/RoleDelete", AuthRoleDeleteRequest.newBuilder().setRole("role"));
-        assertEquals(0, memory.of(Holder.AUTH).heldBytes());
+        assertEquals(0, memory.of(Budget.AUTH).heldBytes());
     }
 
     @Test
@@ -148,23 +148,23 @@ class StateLimitsTest {
     void alarmsOfUnknownMembers_areLimited() {
         assertEquals(
                 AUTH_FULL,
-                firstError(Holder.AUTH, i -> alarm(AlarmRequest.AlarmAction.ACTIVATE, i, AlarmType.NOSPACE)));
+                firstError(Budget.AUTH, i -> alarm(AlarmRequest.AlarmAction.ACTIVATE, i, AlarmType.NOSPACE)));
         alarm(AlarmRequest.AlarmAction.DEACTIVATE, 0, AlarmType.NOSPACE);
     }
 
     @Test
     void longPeerUrls_areRejected() {
-        var invalid = "INVALID_ARGUMENT " + Refusal.BAD_MEMBER_URLS.text();
+        var invalid = "INVALID_ARGUMENT " + EtcdError.BAD_MEMBER_URLS.text();
         var url = "http://" + LONG + ":2380";
         var add = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs(url);
         var update =
-                MemberUpdateRequest.newBuilder().setID(LiveServer.MEMBER_ID).addPeerURLs(url);
+                MemberUpdateRequest.newBuilder().setID(TestServer.MEMBER_ID).addPeerURLs(url);
         assertEquals(invalid, refusal(() -> call("Cluster/MemberAdd", add)));
         assertEquals(invalid, refusal(() -> call("Cluster/MemberUpdate", update)));
     }
 
     /** Repeats a request until it fails, which must be when more than half of the share is used, and not more than all. */
-    private String firstError(Holder holder, IntConsumer request) {
+    private String firstError(Budget holder, IntConsumer request) {
         var error = refusal(() -> IntStream.range(0, 100).forEach(request));
         var share = memory.of(holder);
         assertEquals(0.75, (double) share.heldBytes() / share.limitBytes(), 0.25);

@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Streaming methods, called by grpc-java. */
 class StreamCallsTest {
-    private static LiveServer server;
-    private static Calls calls;
+    private static TestServer server;
+    private static TestCalls calls;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
-        calls = new Calls(server);
+        server = TestServer.start(dir);
+        calls = new TestCalls(server);
     }
 
     @AfterAll
@@ -49,7 +49,7 @@ class StreamCallsTest {
         server.close();
     }
 
-    static StreamObserver<WatchRequest> watch(Channel channel, Answered<WatchRequest, WatchResponse> answers) {
+    static StreamObserver<WatchRequest> watch(Channel channel, ReceivedResponses<WatchRequest, WatchResponse> answers) {
         return bidi(
                 channel,
                 "etcdserverpb.Watch/Watch",
@@ -59,15 +59,15 @@ class StreamCallsTest {
     }
 
     static <Q extends Message, R extends Message> StreamObserver<Q> bidi(
-            Channel channel, String method, Q requestType, R responseType, Answered<Q, R> answers) {
-        var descriptor = LiveServer.method(MethodType.BIDI_STREAMING, method, requestType, responseType);
+            Channel channel, String method, Q requestType, R responseType, ReceivedResponses<Q, R> answers) {
+        var descriptor = TestServer.method(MethodType.BIDI_STREAMING, method, requestType, responseType);
         return ClientCalls.asyncBidiStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), answers);
     }
 
-    static <Q extends Message, R extends Message> Answered<Q, R> serverStream(
+    static <Q extends Message, R extends Message> ReceivedResponses<Q, R> serverStream(
             Channel channel, String method, Q request, R responseType) {
-        var answers = new Answered<Q, R>();
-        var descriptor = LiveServer.method(MethodType.SERVER_STREAMING, method, request, responseType);
+        var answers = new ReceivedResponses<Q, R>();
+        var descriptor = TestServer.method(MethodType.SERVER_STREAMING, method, request, responseType);
         ClientCalls.asyncServerStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), request, answers);
         return answers;
     }
@@ -80,7 +80,7 @@ class StreamCallsTest {
 
     @Test
     void watch_createdThenEventsThenCanceled() throws Exception { // spec W-6, W-11, W-27
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         var requests = watch(server.channel(), answers);
         requests.onNext(create("w1"));
         assertTrue(answers.next().getCreated());
@@ -97,7 +97,7 @@ class StreamCallsTest {
 
     @Test
     void watchAfterHalfClose_goesOn() throws Exception { // spec W-34
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         var requests = watch(server.channel(), answers);
         requests.onNext(create("w2"));
         assertTrue(answers.next().getCreated());
@@ -112,7 +112,7 @@ class StreamCallsTest {
 
     @Test
     void manyWatchesOnOneStream_allCreatedInOrder() throws Exception { // spec W-2, W-4
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         var requests = watch(server.channel(), answers);
         for (int i = 0; i < 500; i++) requests.onNext(create("w3-" + i));
         for (int i = 0; i < 500; i++) assertEquals(i, answers.next().getWatchId());
@@ -121,20 +121,20 @@ class StreamCallsTest {
 
     @Test
     void thousandsOfWatchesOpenedAndCancelled_leaveConnectionAndOthersUnharmed() throws Exception {
-        var witness = new Answered<WatchRequest, WatchResponse>();
+        var witness = new ReceivedResponses<WatchRequest, WatchResponse>();
         watch(server.channel(), witness).onNext(create("witness"));
         assertTrue(witness.next().getCreated());
-        var open = new ArrayList<Answered<WatchRequest, WatchResponse>>();
+        var open = new ArrayList<ReceivedResponses<WatchRequest, WatchResponse>>();
         for (int round = 0; round < 15; round++) {
             for (int i = 0; i < 200; i++) {
-                var answers = new Answered<WatchRequest, WatchResponse>();
+                var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
                 watch(server.channel(), answers).onNext(create("many"));
                 open.add(answers);
             }
             // Some are cancelled before they are answered, some after.
             if (round % 2 == 0)
                 for (var answers : open) assertTrue(answers.next().getCreated());
-            open.forEach(Answered::cancel);
+            open.forEach(ReceivedResponses::cancel);
             open.clear();
             calls.put("other", "fine");
         }
@@ -146,10 +146,10 @@ class StreamCallsTest {
 
     @Test
     void garbageInAWatch_endsItAlone() throws Exception {
-        var witness = new Answered<WatchRequest, WatchResponse>();
+        var witness = new ReceivedResponses<WatchRequest, WatchResponse>();
         watch(server.channel(), witness).onNext(create("g"));
         assertTrue(witness.next().getCreated());
-        var answers = new Answered<PutRequest, WatchResponse>();
+        var answers = new ReceivedResponses<PutRequest, WatchResponse>();
         // A string where the server expects a message of several levels.
         bidi(
                         server.channel(),
@@ -168,7 +168,7 @@ class StreamCallsTest {
 
     @Test
     void oversizedWatchRequest_isToldWhy() throws Exception {
-        var answers = new Answered<WatchRequest, WatchResponse>();
+        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
         var key = ByteString.copyFrom(new byte[3_000_000]);
         watch(server.channel(), answers)
                 .onNext(WatchRequest.newBuilder()
@@ -182,7 +182,7 @@ class StreamCallsTest {
     @Test
     void keepAlives_areAnsweredInOrderAndEndWithTheClient() throws Exception { // spec L-10, L-11, L-15
         long id = calls.grant(60, 0).getID();
-        var answers = new Answered<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
+        var answers = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
         var requests = bidi(
                 server.channel(),
                 "etcdserverpb.Lease/LeaseKeepAlive",
@@ -240,7 +240,7 @@ class StreamCallsTest {
         assertEquals(700, merged(counted).getCount());
     }
 
-    private static Answered<RangeRequest, RangeStreamResponse> rangeStream(RangeRequest request) {
+    private static ReceivedResponses<RangeRequest, RangeStreamResponse> rangeStream(RangeRequest request) {
         return serverStream(
                 server.channel(), "etcdserverpb.KV/RangeStream", request, RangeStreamResponse.getDefaultInstance());
     }
@@ -294,7 +294,7 @@ class StreamCallsTest {
     @Test
     void slowReaderOfAWatch_holdsUpNobody() throws Exception { // spec W-32
         var slow = new SlowReader();
-        var descriptor = LiveServer.method(
+        var descriptor = TestServer.method(
                 MethodType.BIDI_STREAMING,
                 "etcdserverpb.Watch/Watch",
                 WatchRequest.getDefaultInstance(),
@@ -309,7 +309,7 @@ class StreamCallsTest {
                 .orElseThrow();
         assertFalse(slow.sees(last));
         slow.readOn();
-        LiveServer.await("the slow reader catches up", () -> slow.sees(last));
+        TestServer.await("the slow reader catches up", () -> slow.sees(last));
         slow.cancel();
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.bytes;
-import static io.actd.grpc.LiveServer.refusal;
+import static io.actd.grpc.TestServer.bytes;
+import static io.actd.grpc.TestServer.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,13 +45,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Unary methods, called by grpc-java. */
 class UnaryCallsTest {
-    private static LiveServer server;
-    private static Calls calls;
+    private static TestServer server;
+    private static TestCalls calls;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
-        calls = new Calls(server);
+        server = TestServer.start(dir);
+        calls = new TestCalls(server);
     }
 
     @AfterAll
@@ -65,7 +65,7 @@ class UnaryCallsTest {
         var got = calls.get("a");
         assertEquals("1", got.getKvs(0).getValue().toStringUtf8());
         assertEquals(revision, got.getKvs(0).getModRevision());
-        assertEquals(LiveServer.MEMBER_ID, got.getHeader().getMemberId());
+        assertEquals(TestServer.MEMBER_ID, got.getHeader().getMemberId());
         assertTrue(got.getHeader().getRaftTerm() > 0);
         var stale = calls.range(RangeRequest.newBuilder()
                 .setKey(bytes("a"))
@@ -240,7 +240,7 @@ class UnaryCallsTest {
     void status_tellsAllFields() { // spec MT-9
         var status = status();
         assertEquals("3.6.0", status.getVersion());
-        assertEquals(LiveServer.MEMBER_ID, status.getLeader());
+        assertEquals(TestServer.MEMBER_ID, status.getLeader());
         assertEquals(2L << 30, status.getDbSizeQuota());
         assertTrue(status.getRaftIndex() > 0 && status.getRaftAppliedIndex() > 0 && status.getRaftTerm() > 0);
         assertTrue(status.hasDowngradeInfo());
@@ -271,7 +271,7 @@ class UnaryCallsTest {
                 "etcdserverpb.Maintenance/Alarm",
                 AlarmRequest.newBuilder()
                         .setAction(action)
-                        .setMemberID(LiveServer.MEMBER_ID)
+                        .setMemberID(TestServer.MEMBER_ID)
                         .setAlarm(type)
                         .build(),
                 AlarmResponse.getDefaultInstance());
@@ -297,7 +297,7 @@ class UnaryCallsTest {
                     "etcdserverpb.Cluster/MemberList",
                     MemberListRequest.newBuilder().setLinearizable(linearizable).build(),
                     MemberListResponse.getDefaultInstance());
-            assertEquals(LiveServer.MEMBER_ID, list.getMembers(0).getID());
+            assertEquals(TestServer.MEMBER_ID, list.getMembers(0).getID());
             assertEquals(0, list.getHeader().getRevision());
         }
     }

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.member.MemberApi;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.OpenCallBudget;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.persistence.environment.Memory;
-import io.actd.actors.member.MemberApi;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.AuthEnableRequest;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthUserAddRequest;
@@ -56,18 +56,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Callers of Lock and Campaign that wait, where recorded answers show nothing or etcd does badly. */
 class WaitingCallersTest {
-    private static final ByteString NAME = LiveServer.bytes("l");
+    private static final ByteString NAME = TestServer.bytes("l");
     private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1_000_000]);
     private static final String TOO_MANY = "UNKNOWN etcdserver: too many requests";
 
     private final AtomicInteger watches = new AtomicInteger();
-    private final Memory memory = Memory.ofHeap(128 << 20);
-    private final Memory.Share openCalls = memory.of(Memory.Holder.OPEN_CALLS);
-    private LiveServer server;
+    private final MemoryBudgets memory = MemoryBudgets.ofHeap(128 << 20);
+    private final MemoryBudgets.Share openCalls = memory.of(MemoryBudgets.Budget.OPEN_CALLS);
+    private TestServer server;
 
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, this::countingWatches);
+        server = TestServer.start(dir, ApiConfig.defaults("3.7.1"), ApiMetrics.NONE, 2L << 30, this::countingWatches);
     }
 
     private MemberApi countingWatches(MemberApi member) {
@@ -89,14 +89,14 @@ class WaitingCallersTest {
         server.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
     }
 
-    private Answered<LockRequest, LockResponse> lock(long lease, CallOptions options, String... token) {
+    private ReceivedResponses<LockRequest, LockResponse> lock(long lease, CallOptions options, String... token) {
         var request = LockRequest.newBuilder().setName(NAME).setLease(lease).build();
         var metadata = new Metadata();
         if (token.length > 0) metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token[0]);
         var channel = io.grpc.ClientInterceptors.intercept(
                 server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
-        var answered = new Answered<LockRequest, LockResponse>();
-        var method = LiveServer.unary(
+        var answered = new ReceivedResponses<LockRequest, LockResponse>();
+        var method = TestServer.unary(
                 "v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance());
         ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, answered);
         return answered;
@@ -111,8 +111,8 @@ class WaitingCallersTest {
 
     private long keys() {
         var all = RangeRequest.newBuilder()
-                .setKey(LiveServer.bytes("l/"))
-                .setRangeEnd(LiveServer.bytes("l0"))
+                .setKey(TestServer.bytes("l/"))
+                .setRangeEnd(TestServer.bytes("l0"))
                 .build();
         return ((io.actd.protocol.api.RangeResponse)
                         ((io.actd.protocol.Outcome.Ok) server.member().state().range(all)).response())
@@ -121,16 +121,16 @@ class WaitingCallersTest {
 
     @Test
     void eachRelease_wakesOne_inOrder() throws Exception { // spec LK-5
-        List<Answered<LockRequest, LockResponse>> calls = new ArrayList<>();
+        List<ReceivedResponses<LockRequest, LockResponse>> calls = new ArrayList<>();
         for (int i = 1; i <= 200; i++) {
             lease(i);
             calls.add(lock(i, CallOptions.DEFAULT));
             long expected = i;
-            LiveServer.await("in line", () -> keys() == expected);
+            TestServer.await("in line", () -> keys() == expected);
         }
         for (int i = 0; i < calls.size(); i++) {
             var key = calls.get(i).next().getKey();
-            assertEquals(LiveServer.bytes("l/" + Integer.toHexString(i + 1)), key);
+            assertEquals(TestServer.bytes("l/" + Integer.toHexString(i + 1)), key);
             if (i + 1 < calls.size()) assertTrue(calls.get(i + 1).isQuiet());
             unlock(key);
         }
@@ -144,7 +144,7 @@ class WaitingCallersTest {
         lock(1, CallOptions.DEFAULT).next();
         var late = lock(2, CallOptions.DEFAULT.withDeadlineAfter(500, TimeUnit.MILLISECONDS));
         assertTrue(late.status().startsWith("DEADLINE_EXCEEDED"));
-        LiveServer.await("the key goes", () -> keys() == 1);
+        TestServer.await("the key goes", () -> keys() == 1);
     }
 
     @Test
@@ -153,7 +153,7 @@ class WaitingCallersTest {
         lease(2);
         lock(1, CallOptions.DEFAULT).next();
         var second = lock(2, CallOptions.DEFAULT);
-        LiveServer.await("in line", () -> keys() == 2);
+        TestServer.await("in line", () -> keys() == 2);
         server.stopServing(Duration.ofMinutes(1));
         assertTrue(second.status().endsWith("etcdserver: server stopped"));
     }
@@ -165,9 +165,9 @@ class WaitingCallersTest {
         lease(2, token);
         lock(1, CallOptions.DEFAULT, token).next();
         var second = lock(2, CallOptions.DEFAULT, token);
-        LiveServer.await("in line", () -> keys() == 2);
+        TestServer.await("in line", () -> keys() == 2);
         second.cancel();
-        LiveServer.await("the key goes", () -> keys() == 1);
+        TestServer.await("the key goes", () -> keys() == 1);
     }
 
     private String root() {
@@ -205,26 +205,27 @@ class WaitingCallersTest {
         lease(2);
         campaign(1).next();
         var second = campaign(2);
-        LiveServer.await("in line", () -> keys() == 2);
-        unlock(LiveServer.bytes("l/2"));
+        TestServer.await("in line", () -> keys() == 2);
+        unlock(TestServer.bytes("l/2"));
         assertEquals("UNKNOWN mutex: session is expired", second.status());
     }
 
-    private Answered<CampaignRequest, CampaignResponse> campaign(long lease) {
+    private ReceivedResponses<CampaignRequest, CampaignResponse> campaign(long lease) {
         return campaign(server.channel(), lease, ByteString.EMPTY);
     }
 
-    private static Answered<CampaignRequest, CampaignResponse> campaign(Channel channel, long lease, ByteString value) {
+    private static ReceivedResponses<CampaignRequest, CampaignResponse> campaign(
+            Channel channel, long lease, ByteString value) {
         var request = CampaignRequest.newBuilder()
                 .setName(NAME)
                 .setLease(lease)
                 .setValue(value)
                 .build();
-        var method = LiveServer.unary(
+        var method = TestServer.unary(
                 "v3electionpb.Election/Campaign",
                 CampaignRequest.getDefaultInstance(),
                 CampaignResponse.getDefaultInstance());
-        var answered = new Answered<CampaignRequest, CampaignResponse>();
+        var answered = new ReceivedResponses<CampaignRequest, CampaignResponse>();
         ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, answered);
         return answered;
     }
@@ -255,13 +256,13 @@ class WaitingCallersTest {
                 observe(server.channel()).status());
     }
 
-    private static Answered<LeaderRequest, LeaderResponse> observe(Channel channel) {
-        var method = LiveServer.method(
+    private static ReceivedResponses<LeaderRequest, LeaderResponse> observe(Channel channel) {
+        var method = TestServer.method(
                 io.grpc.MethodDescriptor.MethodType.SERVER_STREAMING,
                 "v3electionpb.Election/Observe",
                 LeaderRequest.getDefaultInstance(),
                 LeaderResponse.getDefaultInstance());
-        var observer = new Answered<LeaderRequest, LeaderResponse>();
+        var observer = new ReceivedResponses<LeaderRequest, LeaderResponse>();
         ClientCalls.asyncServerStreamingCall(
                 channel.newCall(method, CallOptions.DEFAULT),
                 LeaderRequest.newBuilder().setName(NAME).build(),
@@ -271,19 +272,19 @@ class WaitingCallersTest {
 
     @Test
     void waitersLeaseIsRevoked_failsAtOnce_andTheOthersKeepWaiting() throws Exception { // spec LK-6
-        var calls = new ArrayList<Answered<LockRequest, LockResponse>>();
+        var calls = new ArrayList<ReceivedResponses<LockRequest, LockResponse>>();
         for (int lease = 1; lease <= 3; lease++) {
             lease(lease);
             calls.add(lock(lease, CallOptions.DEFAULT));
-            LiveServer.await("in line", () -> keys() == calls.size());
+            TestServer.await("in line", () -> keys() == calls.size());
         }
         var revoke = LeaseRevokeRequest.newBuilder().setID(2).build();
         server.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
         assertEquals("UNKNOWN mutex: session is expired", calls.get(1).status());
         assertTrue(calls.get(2).isQuiet());
         unlock(calls.get(0).next().getKey());
-        assertEquals(LiveServer.bytes("l/3"), calls.get(2).next().getKey());
-        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        assertEquals(TestServer.bytes("l/3"), calls.get(2).next().getKey());
+        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
     }
 
     @Test
@@ -296,28 +297,28 @@ class WaitingCallersTest {
             for (int i = 0; i < 3; i++) {
                 long before = openCalls.heldBytes();
                 campaign(channel, ++lease, MEGABYTE);
-                LiveServer.await("it waits", () -> openCalls.heldBytes() > before);
+                TestServer.await("it waits", () -> openCalls.heldBytes() > before);
             }
             assertEquals(TOO_MANY, campaign(channel, 8, MEGABYTE).status());
-            LiveServer.await("its key goes", () -> keys() == 1 + openCalls.heldBytes() / MEGABYTE.size());
+            TestServer.await("its key goes", () -> keys() == 1 + openCalls.heldBytes() / MEGABYTE.size());
         }
         assertEquals(TOO_MANY, campaign(server.channel(), 9, MEGABYTE).status());
         channels.forEach(channel -> channel.shutdownNow());
-        LiveServer.await("all is free", () -> openCalls.heldBytes() == 0 && keys() == 1);
+        TestServer.await("all is free", () -> openCalls.heldBytes() == 0 && keys() == 1);
     }
 
     @Test
     void observersOfALargeLeader_areLimited() throws Exception {
         lease(1);
         campaign(server.channel(), 1, MEGABYTE).next();
-        var observers = new ArrayList<Answered<LeaderRequest, LeaderResponse>>();
+        var observers = new ArrayList<ReceivedResponses<LeaderRequest, LeaderResponse>>();
         for (int i = 0; i < 3; i++) {
             observers.add(observe(server.channel()));
             assertEquals(MEGABYTE, observers.getLast().next().getKv().getValue());
         }
         assertEquals(TOO_MANY, observe(server.channel()).status());
-        observers.forEach(Answered::cancel);
-        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        observers.forEach(ReceivedResponses::cancel);
+        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
     }
 
     @Test
@@ -332,16 +333,16 @@ class WaitingCallersTest {
         second.next();
         assertEquals(OpenCallBudget.STREAM_BYTES, openCalls.heldBytes());
         second.cancel();
-        LiveServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
     }
 
-    private Answered<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(long lease) {
-        var method = LiveServer.method(
+    private ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(long lease) {
+        var method = TestServer.method(
                 io.grpc.MethodDescriptor.MethodType.BIDI_STREAMING,
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance());
-        var answered = new Answered<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
+        var answered = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
         ClientCalls.asyncBidiStreamingCall(server.channel().newCall(method, CallOptions.DEFAULT), answered)
                 .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
         return answered;

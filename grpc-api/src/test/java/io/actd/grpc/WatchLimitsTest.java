@@ -1,9 +1,9 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.LiveServer.await;
-import static io.actd.grpc.LiveServer.bytes;
 import static io.actd.grpc.StreamCallsTest.create;
 import static io.actd.grpc.StreamCallsTest.watch;
+import static io.actd.grpc.TestServer.await;
+import static io.actd.grpc.TestServer.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,8 +12,8 @@ import com.google.protobuf.ByteString;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.metrics.Limit;
-import io.actd.persistence.environment.Memory;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -46,8 +46,8 @@ class WatchLimitsTest {
     private static final String LONG_KEY = "k".repeat(10_000);
     private static final AtomicInteger LIMITED = new AtomicInteger();
 
-    private static LiveServer server;
-    private static Memory.Share watchers;
+    private static TestServer server;
+    private static MemoryBudgets.Share watchers;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
@@ -57,8 +57,8 @@ class WatchLimitsTest {
                 if (limit == Limit.WATCHES) LIMITED.incrementAndGet();
             }
         };
-        server = LiveServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
-        watchers = server.member().memory().of(Memory.Holder.WATCHERS);
+        server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api);
+        watchers = server.member().memory().of(MemoryBudgets.Budget.WATCHERS);
     }
 
     @AfterAll
@@ -72,7 +72,7 @@ class WatchLimitsTest {
     }
 
     /** Leaves only so much of a share free while the test runs. */
-    private static AutoCloseable leaveFree(Memory.Share share, long bytes) {
+    private static AutoCloseable leaveFree(MemoryBudgets.Share share, long bytes) {
         long taken = share.limitBytes() - bytes;
         share.take(taken);
         return () -> share.free(taken);
@@ -80,7 +80,7 @@ class WatchLimitsTest {
 
     /** Creates watches until one is refused, and returns the refusal. */
     private static WatchResponse fill(
-            StreamObserver<WatchRequest> requests, Answered<WatchRequest, WatchResponse> responses)
+            StreamObserver<WatchRequest> requests, ReceivedResponses<WatchRequest, WatchResponse> responses)
             throws InterruptedException {
         for (int i = 0; i < 1000; i++) {
             requests.onNext(create(LONG_KEY + i));
@@ -94,16 +94,16 @@ class WatchLimitsTest {
     void connectionAtItsLimit_isRefused_andOthersAreNot() throws Exception {
         var otherConnection = server.newChannel();
         try (var tight = leaveFree(watchers, watchers.limitBytes() / 8 + (1 << 20))) {
-            var responses = new Answered<WatchRequest, WatchResponse>();
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             var requests = watch(server.channel(), responses);
             int limitedBefore = LIMITED.get();
             var refused = fill(requests, responses);
             assertTrue(refused.getCreated());
             assertEquals(-1, refused.getWatchId());
-            assertEquals(Refusal.TOO_MANY_WATCHES.text(), refused.getCancelReason());
+            assertEquals(EtcdError.TOO_MANY_WATCHES.text(), refused.getCancelReason());
             assertEquals(limitedBefore + 1, LIMITED.get());
 
-            var other = new Answered<WatchRequest, WatchResponse>();
+            var other = new ReceivedResponses<WatchRequest, WatchResponse>();
             watch(otherConnection, other).onNext(create(LONG_KEY));
             assertFalse(other.next().getCanceled());
             other.cancel();
@@ -124,7 +124,7 @@ class WatchLimitsTest {
 
     @Test
     void invalidCreateRequest_holdsNoMemory() throws Exception {
-        var responses = new Answered<WatchRequest, WatchResponse>();
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
         var requests = watch(server.channel(), responses);
         requests.onNext(create("a"));
         responses.next();
@@ -139,21 +139,21 @@ class WatchLimitsTest {
     @Test
     void noMemory_newStreamAndObserverFail() throws Exception {
         try (var full = leaveFree(watchers, 0)) {
-            var responses = new Answered<WatchRequest, WatchResponse>();
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             watch(server.channel(), responses).onNext(create("a"));
-            assertEquals("RESOURCE_EXHAUSTED " + Refusal.TOO_MANY_WATCHES.text(), responses.status());
+            assertEquals("RESOURCE_EXHAUSTED " + EtcdError.TOO_MANY_WATCHES.text(), responses.status());
         }
         try (var enoughForAStream = leaveFree(watchers, 40_000)) {
             var request = LeaderRequest.newBuilder().setName(bytes(LONG_KEY)).build();
             var observer = StreamCallsTest.serverStream(
                     server.channel(), "v3electionpb.Election/Observe", request, LeaderResponse.getDefaultInstance());
-            assertEquals("UNKNOWN " + Refusal.TOO_MANY_WATCHES.text(), observer.status());
+            assertEquals("UNKNOWN " + EtcdError.TOO_MANY_WATCHES.text(), observer.status());
         }
     }
 
     @Test
     void responseFromTheStore_equalsTheOneFromMemory_inEveryEncoding() throws Exception {
-        var calls = new Calls(server);
+        var calls = new TestCalls(server);
         for (int i = 0; i < 30; i++) calls.put("big/" + i, "v".repeat(i % 3 == 0 ? 40_000 + i : 1000));
         var all = DeleteRangeRequest.newBuilder().setKey(bytes("big/")).setRangeEnd(bytes("big0"));
         long revision = calls.delete(all.build()).getHeader().getRevision();
@@ -167,7 +167,7 @@ class WatchLimitsTest {
         var line = overHttp(create);
         assertEquals(30, response.getEventsCount());
         assertEquals(line, overWebSocket(create));
-        try (var full = leaveFree(server.member().memory().of(Memory.Holder.WATCHES), 0)) {
+        try (var full = leaveFree(server.member().memory().of(MemoryBudgets.Budget.WATCHES), 0)) {
             assertEquals(response, overGrpc(create));
             assertEquals(line, overHttp(create));
             assertEquals(line, overWebSocket(create));
@@ -175,7 +175,7 @@ class WatchLimitsTest {
     }
 
     private static WatchResponse overGrpc(WatchCreateRequest create) throws InterruptedException {
-        var responses = new Answered<WatchRequest, WatchResponse>();
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
         watch(server.channel(), responses)
                 .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         responses.next();

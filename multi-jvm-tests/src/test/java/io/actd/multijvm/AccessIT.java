@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.testkit.Etcd;
@@ -42,7 +42,7 @@ class AccessIT {
         for (var name : List.of("root", "alice", "nobody")) cluster.authority().issue(name, name);
     }
 
-    private Command.Result etcdctl(List<String> endpoints, String certificate, String... words) {
+    private ExternalCommand.Result etcdctl(List<String> endpoints, String certificate, String... words) {
         var all = new ArrayList<>(List.of(
                 Etcd.program("etcdctl"),
                 "--endpoints=" + String.join(",", endpoints),
@@ -50,7 +50,7 @@ class AccessIT {
                 "--cert=" + directory.resolve(certificate + ".crt"),
                 "--key=" + directory.resolve(certificate + ".key")));
         all.addAll(List.of(words));
-        return Command.run(all, Map.of(), "");
+        return ExternalCommand.run(all, Map.of(), "");
     }
 
     /** Runs an etcdctl command as root, with the certificate alone. */
@@ -66,7 +66,7 @@ class AccessIT {
     }
 
     private static String metrics(ServerProcess member) {
-        return Command.run(List.of("curl", "-s", "http://" + member.endpoint() + "/metrics"), Map.of(), "")
+        return ExternalCommand.run(List.of("curl", "-s", "http://" + member.endpoint() + "/metrics"), Map.of(), "")
                 .out();
     }
 

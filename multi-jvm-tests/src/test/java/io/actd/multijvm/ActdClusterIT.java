@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Command;
-import io.actd.multijvm.server.Target;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import io.actd.testkit.Ports;
@@ -52,7 +52,7 @@ class ActdClusterIT {
 
     @Test
     void leaderIsKilled_writerGoesOn_watchMissesNothing() throws Exception {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd has no such script");
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd has no such script");
         // A test run in the background ignores SIGINT, and its child processes would inherit that.
         Process cluster = launch(
                 "cluster.log", "env", "--default-signal=INT,TERM", SCRIPT, "--data", data(), "--ports", allPorts());
@@ -111,7 +111,7 @@ class ActdClusterIT {
     /** Sends SIGINT only to the script, which must end the members itself. */
     private static void endByCtrlC(Process cluster) throws InterruptedException {
         List<ProcessHandle> below = cluster.descendants().toList();
-        Command.run(List.of("kill", "-INT", Long.toString(cluster.pid())), Map.of(), "");
+        ExternalCommand.run(List.of("kill", "-INT", Long.toString(cluster.pid())), Map.of(), "");
         assertTrue(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it ends");
         assertEquals(0, cluster.exitValue());
         Await.until("nothing is left", TIMEOUT, () -> below.stream().noneMatch(ProcessHandle::isAlive));
@@ -155,17 +155,17 @@ class ActdClusterIT {
                 .orElseThrow();
     }
 
-    private Command.Result command(String... words) {
+    private ExternalCommand.Result command(String... words) {
         List<String> line = new ArrayList<>(List.of(SCRIPT, "--data", data()));
         line.addAll(List.of(words));
-        return Command.run(line, Map.of(), "");
+        return ExternalCommand.run(line, Map.of(), "");
     }
 
-    private static Command.Result etcdctl(List<String> endpoints, String... words) {
+    private static ExternalCommand.Result etcdctl(List<String> endpoints, String... words) {
         List<String> line =
                 new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", String.join(",", endpoints)));
         line.addAll(List.of(words));
-        return Command.run(line, Map.of(), "");
+        return ExternalCommand.run(line, Map.of(), "");
     }
 
     private Process launch(String log, String... words) throws IOException {

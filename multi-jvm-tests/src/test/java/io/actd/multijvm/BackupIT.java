@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class BackupIT {
     private static String tool(Object... words) {
         var line = new ArrayList<>(List.of("../bin/actdctl", "backup"));
         Stream.of(words).map(Object::toString).forEach(line::add);
-        var result = Command.run(line, Map.of(), "");
+        var result = ExternalCommand.run(line, Map.of(), "");
         assertEquals(0, result.exitCode(), () -> line + ": " + result.all());
         return result.out();
     }
@@ -43,7 +43,7 @@ class BackupIT {
 
     /** The newest revision that can be restored from the backup. */
     private static Optional<Long> saved(Path backup) {
-        var result = Command.run(List.of("../bin/actdctl", "backup", "list", backup.toString()), Map.of(), "");
+        var result = ExternalCommand.run(List.of("../bin/actdctl", "backup", "list", backup.toString()), Map.of(), "");
         var cells = result.out().strip().split(", ");
         return result.exitCode() == 0 && cells.length > 3 ? Optional.of(Long.parseLong(cells[3])) : Optional.empty();
     }

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
@@ -135,7 +135,8 @@ class ClusterIT {
     void leadership_movesToTheMemberNamed() {
         ServerProcess deposed = Await.value("leadership moves", TIMEOUT, ClusterIT::moveLeader);
         cluster.inOneTerm(() -> {
-            Command.Result refused = etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(Members.id(deposed)));
+            ExternalCommand.Result refused =
+                    etcdctl(deposed.endpoint(), "move-leader", Long.toHexString(Members.id(deposed)));
             assertTrue(refused.all().contains("no leader endpoint given"), refused.all());
             try (EtcdClient client = EtcdClient.connect(deposed.endpoint())) {
                 MoveLeaderRequest back = MoveLeaderRequest.newBuilder()
@@ -157,7 +158,7 @@ class ClusterIT {
         ServerProcess leader = cluster.leader();
         ServerProcess follower = cluster.follower();
         String target = Long.toHexString(Members.id(follower));
-        Command.Result moved = all("move-leader", target);
+        ExternalCommand.Result moved = all("move-leader", target);
         if (moved.exitCode() != 0) {
             return Optional.empty();
         }
@@ -212,8 +213,8 @@ class ClusterIT {
     @Tag("soak")
     void newMember_joinsAsLearner_isPromoted_removed_andEnds() {
         ServerProcess any = cluster.follower();
-        ServerConfig free = SERVERS.configure(Target.underTest());
-        Command.Result added = Await.value( // refused as unhealthy while connections are young (OP-55)
+        ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
+        ExternalCommand.Result added = Await.value( // refused as unhealthy while connections are young (OP-55)
                 "a learner is added", TIMEOUT, () -> Optional.of(etcdctl(
                                 any.endpoint(), "member", "add", "m4", "--learner", "--peer-urls=" + free.peerUrl()))
                         .filter(result -> result.exitCode() == 0));
@@ -271,7 +272,7 @@ class ClusterIT {
     @Order(7)
     void membersThatDoNotFit_areRefused() {
         String three = cluster.member(0).config().initialCluster();
-        ServerConfig free = SERVERS.configure(Target.underTest());
+        ServerConfig free = SERVERS.configure(ServerUnderTest.underTest());
 
         refused(
                 free.in(three + ",m4=" + free.peerUrl(), "m4", "--initial-cluster-state", "existing"),
@@ -364,7 +365,10 @@ class ClusterIT {
         var copy = SERVERS.newDirectory().resolve("copy");
         assertEquals(
                 0,
-                Command.run(List.of("cp", "-r", survivor.config().dataDir().toString(), copy.toString()), Map.of(), "")
+                ExternalCommand.run(
+                                List.of("cp", "-r", survivor.config().dataDir().toString(), copy.toString()),
+                                Map.of(),
+                                "")
                         .exitCode());
         ServerProcess alone = SERVERS.launch(survivor.config()
                 .with(copy, survivor.config().clientPort(), survivor.config().peerPort())
@@ -378,7 +382,7 @@ class ClusterIT {
     }
 
     /** Whether the change was made, now or by an earlier attempt whose answer was lost. */
-    private static boolean isDone(Command.Result change, String ifBefore) {
+    private static boolean isDone(ExternalCommand.Result change, String ifBefore) {
         return change.exitCode() == 0 || change.all().contains(ifBefore);
     }
 
@@ -442,14 +446,14 @@ class ClusterIT {
     }
 
     private static String page(ServerProcess member, String path) {
-        return Command.run(List.of("curl", "-sS", "http://" + member.endpoint() + path), Map.of(), "")
+        return ExternalCommand.run(List.of("curl", "-sS", "http://" + member.endpoint() + path), Map.of(), "")
                 .out();
     }
 
     /** The output of a command at one member. The command must succeed, except during an election. */
     private static String out(ServerProcess member, String... command) {
         return Await.value(String.join(" ", command), TIMEOUT, () -> {
-            Command.Result result = etcdctl(member.endpoint(), command);
+            ExternalCommand.Result result = etcdctl(member.endpoint(), command);
             boolean again = result.exitCode() != 0
                     && FOR_WANT_OF_A_LEADER.matcher(result.all()).find();
             if (!again) {
@@ -460,13 +464,13 @@ class ClusterIT {
     }
 
     /** Runs a command with all members as endpoints. */
-    private static Command.Result all(String... command) {
+    private static ExternalCommand.Result all(String... command) {
         return etcdctl(cluster.endpoints(), command);
     }
 
-    private static Command.Result etcdctl(String endpoints, String... command) {
+    private static ExternalCommand.Result etcdctl(String endpoints, String... command) {
         List<String> words = new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", endpoints));
         words.addAll(List.of(command));
-        return Command.run(words, Map.of(), "");
+        return ExternalCommand.run(words, Map.of(), "");
     }
 }

@@ -3,19 +3,19 @@ package io.actd.multijvm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.backend.Engine;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.mvcc.KeyValue;
@@ -44,7 +44,8 @@ class CorruptStoreIT {
 
     @Test
     void memberWithAnotherValue_isNamed_stopsAnswering_andGetsTheRightOneFromTheOthers() throws IOException {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "in etcd the operator has to replace the member");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "in etcd the operator has to replace the member");
         Members cluster =
                 Members.start(servers, 3, "--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=100ms");
         ServerProcess corrupt = cluster.follower();
@@ -101,7 +102,8 @@ class CorruptStoreIT {
     }
 
     private ServerProcess stoppedFollower(String... flags) {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "in etcd the operator has to replace the member");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "in etcd the operator has to replace the member");
         Members cluster = Members.start(servers, 3, flags);
         ServerProcess follower = cluster.follower();
         Members.put(follower, KEY, "100");
@@ -135,7 +137,7 @@ class CorruptStoreIT {
         try (var directories = Files.list(stores)) {
             store = directories.findFirst().orElseThrow();
         }
-        try (var engine = Engine.NATIVE.open(store, environment);
+        try (var engine = BackendFactory.NATIVE.open(store, environment);
                 var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
             var changed = new WriteBatch();
             while (rows.next()) {

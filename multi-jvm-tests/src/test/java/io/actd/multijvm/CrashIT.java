@@ -2,16 +2,15 @@ package io.actd.multijvm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.DuplexStream;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.HistoryRecorder;
+import io.actd.multijvm.load.HistoryVerifier;
 import io.actd.multijvm.load.Load;
-import io.actd.multijvm.load.Recording;
-import io.actd.multijvm.load.Server;
-import io.actd.multijvm.load.Verdict;
-import io.actd.multijvm.report.Counts;
+import io.actd.multijvm.load.ServerEndpoint;
+import io.actd.multijvm.report.TestCounters;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
 import io.actd.protocol.api.KVGrpc;
@@ -22,6 +21,7 @@ import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The only member is killed under load. Use {@code -Dstories.scale=20 -Dstories.seed=7} for a long run. */
 class CrashIT {
-    private static final int CYCLES = Cluster.times(6);
-    private static final long SEED = Cluster.seed();
+    private static final int CYCLES = FaultCluster.times(6);
+    private static final long SEED = FaultCluster.seed();
     private static final int LEAST_WRITES = 100;
     private static final int MORE_WRITES = 400;
     private static final int IN_FLIGHT = 8;
@@ -42,7 +42,7 @@ class CrashIT {
 
     private int kills;
 
-    private record Alone(ServerProcess process) implements Server {
+    private record Alone(ServerProcess process) implements ServerEndpoint {
         @Override
         public EtcdClient connect() {
             return EtcdClient.connect(process.endpoint());
@@ -59,15 +59,15 @@ class CrashIT {
     @Test
     void killedUnderLoad_losesNothingAndRepeatsNothing() {
         Alone server = new Alone(servers.start());
-        Load load = Load.start(List.of(server), new Recording(), SEED).crowd(IN_FLIGHT);
+        Load load = Load.start(List.of(server), new HistoryRecorder(), SEED).crowd(IN_FLIGHT);
         boolean passed = false;
         try {
             killAgainAndAgain(server, load);
             judge(server, load);
             passed = true;
         } finally {
-            Counts.addRun(passed, load.recording().count());
-            Counts.add("killed", kills);
+            TestCounters.addRun(passed, load.recording().count());
+            TestCounters.add("killed", kills);
         }
     }
 
@@ -82,7 +82,7 @@ class CrashIT {
     }
 
     private void judge(Alone server, Load load) {
-        Verdict verdict = Verdict.on(load);
+        HistoryVerifier verdict = HistoryVerifier.on(load);
         System.out.printf("crash: %d cycles, %s, seed %d%n", kills, verdict.figures(), SEED);
         assertEquals(List.of(), verdict.problems());
         try (EtcdClient client = server.connect()) {

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.LogLines;
 import java.io.IOException;
@@ -38,8 +38,8 @@ class EtcdctlIT {
 
     @BeforeAll
     static void startServers() {
-        server = SERVERS.launch(SERVERS.configure(Target.underTest()));
-        etcd = SERVERS.launch(SERVERS.configure(Target.ETCD));
+        server = SERVERS.launch(SERVERS.configure(ServerUnderTest.underTest()));
+        etcd = SERVERS.launch(SERVERS.configure(ServerUnderTest.ETCD));
         server.awaitReady();
         etcd.awaitReady();
     }
@@ -236,7 +236,7 @@ class EtcdctlIT {
     }
 
     private static Run run(ServerProcess of, String input, String... command) {
-        return new Run(List.of(command), of, Command.run(words(of, command), Map.of(), input));
+        return new Run(List.of(command), of, ExternalCommand.run(words(of, command), Map.of(), input));
     }
 
     private static List<String> words(ServerProcess of, String... command) {
@@ -245,7 +245,7 @@ class EtcdctlIT {
         return words;
     }
 
-    private record Run(List<String> command, ServerProcess of, Command.Result result) {
+    private record Run(List<String> command, ServerProcess of, ExternalCommand.Result result) {
         private static final String ID_FIELDS =
                 "(?i)(\"(?:cluster_?id|member_?id|raft_?term|id|leader|lease|hash|compact_revision)\" ?: ?)-?\\d+";
 

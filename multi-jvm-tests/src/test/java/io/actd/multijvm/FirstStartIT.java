@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
+import io.actd.persistence.testkit.FailpointSchedule;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.protocol.api.MemberPromoteRequest;
 import io.actd.protocol.api.MemberRemoveRequest;
-import io.actd.persistence.testkit.FailpointSchedule;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -40,16 +40,17 @@ class FirstStartIT {
 
     @BeforeEach
     void onlyOurs() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd's first start can not always be repeated");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd's first start can not always be repeated");
     }
 
     @Tag("soak")
     @Test
     void aloneAndKilledAtAnyMoment_nextStartServes() {
         long wholeNanos = lengthOfAStart();
-        int moments = Cluster.times(4);
+        int moments = FaultCluster.times(4);
         for (int i = 0; i < moments; i++) {
-            ServerProcess member = servers.launch(servers.configure(Target.underTest()));
+            ServerProcess member = servers.launch(servers.configure(ServerUnderTest.underTest()));
             killAfter(member, wholeNanos * (2 * i + 1) / (2 * moments));
             serves(member.restart());
             servers.closeAll();
@@ -68,7 +69,7 @@ class FirstStartIT {
             })
     @Tag("soak")
     void aloneAndKilledAtAStep_nextStartServes(String failpoint) {
-        ServerConfig config = servers.configure(Target.underTest());
+        ServerConfig config = servers.configure(ServerUnderTest.underTest());
         ServerProcess dying =
                 servers.launch(config.withEnvironment(FailpointSchedule.environment(failpoint + "=halt")));
         assertEquals(ServerProcess.KILLED, dying.awaitExit(), failpoint);
@@ -79,7 +80,7 @@ class FirstStartIT {
     @Test
     void founderKilledAtAnyMoment_clusterIsFounded() {
         long wholeNanos = lengthOfAStart() * 2; // three at once take longer
-        int moments = Cluster.times(1);
+        int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
             Members cluster = Members.launch(servers, 3);
             ServerProcess killed = cluster.member(i % 3);
@@ -101,9 +102,9 @@ class FirstStartIT {
         for (int i = 0; i < 50; i++) {
             Members.put(first, "key" + i, "value");
         }
-        int moments = Cluster.times(1);
+        int moments = FaultCluster.times(1);
         for (int i = 0; i < moments; i++) {
-            ServerConfig config = servers.configure(Target.underTest());
+            ServerConfig config = servers.configure(ServerUnderTest.underTest());
             long id = addLearner(first, config.peerUrl());
             String cluster = "default=" + first.config().peerUrl() + ",m" + i + "=" + config.peerUrl();
             ServerProcess joining = servers.launch(config.in(cluster, "m" + i, "--initial-cluster-state", "existing"));
@@ -122,7 +123,7 @@ class FirstStartIT {
     @Test
     void peerDoesNotRespond_joiningMemberSaysWhyAndKeepsTrying() {
         ServerProcess first = servers.start();
-        ServerConfig config = servers.configure(Target.underTest());
+        ServerConfig config = servers.configure(ServerUnderTest.underTest());
         addLearner(first, config.peerUrl());
         first.pause();
         String cluster = "default=" + first.config().peerUrl() + ",m=" + config.peerUrl();

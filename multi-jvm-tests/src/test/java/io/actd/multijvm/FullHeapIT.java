@@ -4,11 +4,10 @@ import static io.actd.multijvm.client.EtcdClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.Metrics;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.cluster.ScrapedMetrics;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
 import io.actd.multijvm.server.Servers;
@@ -22,6 +21,7 @@ import io.actd.protocol.api.MaintenanceGrpc;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -146,7 +146,7 @@ class FullHeapIT {
     }
 
     private static double used(ServerProcess member) {
-        var metrics = Metrics.await(member, TIMEOUT);
+        var metrics = ScrapedMetrics.await(member, TIMEOUT);
         return metrics.value("actd_memory_held_bytes{holder=\"state\"}").orElseThrow()
                 / metrics.value("actd_memory_limit_bytes{holder=\"state\"}").orElseThrow();
     }
@@ -177,7 +177,7 @@ class FullHeapIT {
     }
 
     private static void run(String... command) {
-        var result = Command.run(List.of(command), Map.of("JAVA_TOOL_OPTIONS", "-Xmx128m"), "");
+        var result = ExternalCommand.run(List.of(command), Map.of("JAVA_TOOL_OPTIONS", "-Xmx128m"), "");
         assertEquals(0, result.exitCode(), result.all());
     }
 }

@@ -7,8 +7,8 @@ import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.testkit.Ports;
@@ -41,7 +41,8 @@ class LostDiskIT {
 
     @BeforeEach
     void threeMembers() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd loses acknowledged writes here");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd loses acknowledged writes here");
         cluster = Members.start(servers, 3);
         m1 = cluster.member(0);
         m2 = cluster.member(1);

@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.ResponseLength;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -17,6 +16,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +57,8 @@ class ManyReadersIT {
 
     @Test
     void allAreAnsweredOrRefused_andLeasesLiveOn() throws Exception {
-        ServerProcess server = servers.launch(
-                        servers.configure(Target.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx256m")))
+        ServerProcess server = servers.launch(servers.configure(ServerUnderTest.underTest())
+                        .withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx256m")))
                 .awaitReady();
         List<EtcdClient> readers = new ArrayList<>();
         try (EtcdClient client = EtcdClient.connect(server.endpoint(), PATIENCE)) {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.cluster.Metrics;
+import io.actd.multijvm.cluster.ScrapedMetrics;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +41,7 @@ class MetricsIT {
 
     @BeforeAll
     static void found() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd 3.4 has not all of these");
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has not all of these");
         cluster = Members.start(SERVERS, 3, "--snapshot-count=100", "--snapshot-catchup-entries=10");
     }
 
@@ -182,8 +182,10 @@ class MetricsIT {
     /** The member that has counted this. It may be any of them, because the leader may change. */
     private static ServerProcess awaitAny(List<ServerProcess> members, String series) {
         return Await.value(series, TIMEOUT, () -> members.stream()
-                .filter(member ->
-                        Metrics.of(member).value(series).filter(n -> n > 0).isPresent())
+                .filter(member -> ScrapedMetrics.of(member)
+                        .value(series)
+                        .filter(n -> n > 0)
+                        .isPresent())
                 .findFirst());
     }
 
@@ -196,7 +198,7 @@ class MetricsIT {
 
     /** The present value, as soon as the member answers. */
     private static double now(ServerProcess member, String series) {
-        return Metrics.await(member, TIMEOUT).value(series).orElseThrow();
+        return ScrapedMetrics.await(member, TIMEOUT).value(series).orElseThrow();
     }
 
     private static void shows(ServerProcess member, String series, double value) {
@@ -204,9 +206,9 @@ class MetricsIT {
     }
 
     private static void await(ServerProcess member, String series, DoublePredicate expected) {
-        Await.until(
-                series + " of " + member.config().name(),
-                TIMEOUT,
-                () -> Metrics.of(member).value(series).filter(expected::test).isPresent());
+        Await.until(series + " of " + member.config().name(), TIMEOUT, () -> ScrapedMetrics.of(member)
+                .value(series)
+                .filter(expected::test)
+                .isPresent());
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ class PeerNamesIT {
 
     private ServerProcess launch(String name, String address) {
         var cluster = "etcd_1=http://etcd_1:" + peerPort + ",etcd_2=http://etcd_2:" + peerPort;
-        var config = configs.computeIfAbsent(name, any -> servers.configure(Target.ACTD));
+        var config = configs.computeIfAbsent(name, any -> servers.configure(ServerUnderTest.ACTD));
         return servers.launch(config.in(cluster, name, "--initial-advertise-peer-urls=http://" + name + ":" + peerPort)
                 .at(new ServerConfig.Address(address, config.clientPort(), peerPort, peerPort))
                 .withEnvironment(Map.of("JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=" + hosts)));

@@ -9,11 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.Futures;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import java.time.Duration;
@@ -48,8 +48,8 @@ class ProcessIT {
     @Tag("soak")
     @Test
     void readyLine_meansThatClientsAreServed() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd 3.4 has no such line");
-        ServerProcess server = servers.launch(servers.configure(Target.underTest()));
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 has no such line");
+        ServerProcess server = servers.launch(servers.configure(ServerUnderTest.underTest()));
         server.log().await("ready to serve client requests", Duration.ofSeconds(60));
         server.log().await("published local member to cluster through raft", Duration.ofSeconds(60));
         put(server, "k", "v");
@@ -110,7 +110,7 @@ class ProcessIT {
     // spec requests.md table
     @Test
     void versionAndHelp_endWith0() {
-        Command.Result version = run("--version");
+        ExternalCommand.Result version = run("--version");
         assertEquals(0, version.exitCode());
         List<String> lines = version.out().lines().toList();
         List<String> names = List.of("etcd Version: 3.", "Git SHA: ", "Go Version: ", "Go OS/Arch: ");
@@ -118,7 +118,7 @@ class ProcessIT {
             assertTrue(lines.get(i).startsWith(names.get(i)), version.out());
         }
         for (String flag : List.of("--help", "-h")) {
-            Command.Result help = run(flag);
+            ExternalCommand.Result help = run(flag);
             assertEquals(0, help.exitCode());
             assertTrue(help.all().contains("--listen-client-urls"), help.all());
         }
@@ -135,9 +135,9 @@ class ProcessIT {
                 run("--heartbeat-interval", "100", "--election-timeout", "200").exitCode());
         assertTrue(run("--no-such-flag").err().contains("no-such-flag"));
 
-        List<String> words = new ArrayList<>(Target.underTest().command());
+        List<String> words = new ArrayList<>(ServerUnderTest.underTest().command());
         words.addAll(List.of("--name", "x"));
-        Command.Result both = Command.run(words, Map.of("ETCD_NAME", "y"), "");
+        ExternalCommand.Result both = ExternalCommand.run(words, Map.of("ETCD_NAME", "y"), "");
         assertEquals(1, both.exitCode());
         assertTrue(both.all().contains("is shadowed by corresponding command-line flag"), both.all());
     }
@@ -145,11 +145,11 @@ class ProcessIT {
     @Test
     @Tag("soak")
     void dataDirInUse_isRefused_andItsOwnerUnharmed() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd waits for the lock for ever");
+        Assumptions.assumeTrue(ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd waits for the lock for ever");
         ServerProcess owner = servers.start();
         put(owner, "k", "v");
-        ServerConfig config =
-                ServerConfig.onFreePorts(Target.underTest(), owner.config().dataDir());
+        ServerConfig config = ServerConfig.onFreePorts(
+                ServerUnderTest.underTest(), owner.config().dataDir());
         ServerProcess intruder = servers.launch(config);
 
         assertEquals(1, intruder.awaitExit());
@@ -165,7 +165,7 @@ class ProcessIT {
     @Test
     void portInUse_isRefused_andItsOwnerUnharmed() {
         ServerProcess owner = servers.start();
-        ServerConfig free = servers.configure(Target.underTest());
+        ServerConfig free = servers.configure(ServerUnderTest.underTest());
         ServerProcess intruder =
                 servers.launch(free.with(free.dataDir(), owner.config().clientPort(), free.peerPort()));
 
@@ -193,10 +193,10 @@ class ProcessIT {
         put(server, "k", "w");
     }
 
-    private static Command.Result run(String... flags) {
-        List<String> words = new ArrayList<>(Target.underTest().command());
+    private static ExternalCommand.Result run(String... flags) {
+        List<String> words = new ArrayList<>(ServerUnderTest.underTest().command());
         words.addAll(List.of(flags));
-        return Command.run(words, Map.of(), "");
+        return ExternalCommand.run(words, Map.of(), "");
     }
 
     private static void put(ServerProcess server, String key, String value) {

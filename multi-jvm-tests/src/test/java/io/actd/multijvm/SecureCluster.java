@@ -2,10 +2,10 @@ package io.actd.multijvm;
 
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
-import io.actd.testkit.Authority;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import java.nio.file.Path;
@@ -16,18 +16,18 @@ import java.util.List;
 final class SecureCluster {
     private final Servers servers;
     private final Path directory;
-    private final Authority authority;
+    private final TestCa authority;
     private final List<Integer> securePorts = new ArrayList<>();
 
     /** @param directory for certificates */
     SecureCluster(Servers servers, Path directory) {
         this.servers = servers;
         this.directory = directory;
-        this.authority = new Authority(directory, "ca.crt");
+        this.authority = new TestCa(directory, "ca.crt");
         authority.issue("member", "member", "127.0.0.1");
     }
 
-    Authority authority() {
+    TestCa authority() {
         return authority;
     }
 
@@ -48,7 +48,7 @@ final class SecureCluster {
         var configs = new ArrayList<ServerConfig>();
         var urls = new ArrayList<String>();
         for (int i = 1; i <= 3; i++) {
-            var config = servers.configure(Target.underTest());
+            var config = servers.configure(ServerUnderTest.underTest());
             configs.add(config);
             urls.add("m" + i + "=" + url(config.peerPort()));
             securePorts.add(Ports.free(1)[0]);

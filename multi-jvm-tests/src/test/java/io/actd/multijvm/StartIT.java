@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.ClusterGrpc;
 import io.actd.protocol.api.MemberAddRequest;
 import io.actd.testkit.Ports;
@@ -40,7 +40,9 @@ class StartIT {
 
     @BeforeEach
     void onlyOurs() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd 3.4 has neither these lines nor these paths");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD,
+                "etcd 3.4 has neither these lines nor these paths");
     }
 
     // spec OP-30: a member that waits for a majority shows its metrics and health, but serves no clients yet
@@ -49,9 +51,9 @@ class StartIT {
     void withoutMajority_metricsAndHealthAreThere_clientPortsAreNot() {
         int metrics = Ports.free(1)[0];
         var url = "http://127.0.0.1:" + metrics;
-        ServerConfig first = servers.configure(Target.underTest());
-        ServerConfig second = servers.configure(Target.underTest());
-        ServerConfig third = servers.configure(Target.underTest());
+        ServerConfig first = servers.configure(ServerUnderTest.underTest());
+        ServerConfig second = servers.configure(ServerUnderTest.underTest());
+        ServerConfig third = servers.configure(ServerUnderTest.underTest());
         var cluster = "m1=" + first.peerUrl() + ",m2=" + second.peerUrl() + ",m3=" + third.peerUrl();
         var management = "http://127.0.0.1:" + Ports.free(1)[0];
         ServerProcess waiting = servers.launch(first.in(cluster, "m1", "--listen-metrics-urls", url));
@@ -106,7 +108,8 @@ class StartIT {
     @Test
     void killed_leavesNothingBehindAmongTheTemporaryFiles(@TempDir Path temporary) throws IOException {
         var options = Map.of("ACTD_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary);
-        var member = servers.launch(servers.configure(Target.underTest()).withEnvironment(options));
+        var member =
+                servers.launch(servers.configure(ServerUnderTest.underTest()).withEnvironment(options));
         member.awaitReady();
         member.kill9();
         try (var left = Files.list(temporary)) {
@@ -119,7 +122,7 @@ class StartIT {
     @Test
     void addedVoter_joinsAMemberThatCanNotBeReadyWithoutIt() {
         ServerProcess first = servers.start();
-        ServerConfig added = servers.configure(Target.underTest());
+        ServerConfig added = servers.configure(ServerUnderTest.underTest());
         var cluster = first.config().name() + "=" + first.config().peerUrl() + ",second=" + added.peerUrl();
         Members.put(first, "k", "v");
         try (EtcdClient client = EtcdClient.connect(first.endpoint())) {
@@ -141,7 +144,7 @@ class StartIT {
     @Test
     void severalPeerUrls_allLeadToTheMember() {
         List<ServerConfig> configs = new ArrayList<>();
-        for (int i = 0; i < 3; i++) configs.add(servers.configure(Target.underTest()));
+        for (int i = 0; i < 3; i++) configs.add(servers.configure(ServerUnderTest.underTest()));
         List<String> cluster = new ArrayList<>();
         List<String> listen = new ArrayList<>();
         List<String> advertised = new ArrayList<>();
@@ -190,7 +193,7 @@ class StartIT {
         ServerProcess first = servers.start();
         Members.put(first, "k", "v");
         assertEquals(143, first.terminate());
-        var elsewhere = servers.configure(Target.underTest());
+        var elsewhere = servers.configure(ServerUnderTest.underTest());
         ServerProcess again = servers.launch(first.config()
                 .in(
                         "a=" + first.config().peerUrl() + ",b=" + elsewhere.peerUrl(),
@@ -205,8 +208,8 @@ class StartIT {
     @Tag("soak")
     @Test
     void twoMembersOfOneName_areRefused() {
-        ServerConfig one = servers.configure(Target.underTest());
-        ServerConfig two = servers.configure(Target.underTest());
+        ServerConfig one = servers.configure(ServerUnderTest.underTest());
+        ServerConfig two = servers.configure(ServerUnderTest.underTest());
         var cluster = "m=" + one.peerUrl() + ",m=" + two.peerUrl();
         for (var config : List.of(one, two)) {
             ServerProcess refused = servers.launch(config.in(cluster, "m"));
@@ -238,13 +241,13 @@ class StartIT {
         }
     }
 
-    private static Command.Result fetch(String url) {
-        return Command.run(List.of("curl", "-sS", url), Map.of(), "");
+    private static ExternalCommand.Result fetch(String url) {
+        return ExternalCommand.run(List.of("curl", "-sS", url), Map.of(), "");
     }
 
     /** The body, followed by the status code. */
     private static String status(String url) {
-        return Command.run(List.of("curl", "-sS", "-w", "%{http_code}", url), Map.of(), "")
+        return ExternalCommand.run(List.of("curl", "-sS", "-w", "%{http_code}", url), Map.of(), "")
                 .out();
     }
 }

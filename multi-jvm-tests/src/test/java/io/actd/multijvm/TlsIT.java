@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
-import io.actd.testkit.Authority;
 import io.actd.testkit.Etcd;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
@@ -81,19 +81,19 @@ class TlsIT {
     @Test
     @Tag("soak")
     void etcdctl_needsACertificateOfTheAuthority() {
-        var config = servers.configure(Target.underTest());
+        var config = servers.configure(ServerUnderTest.underTest());
         int port = Ports.free(1)[0];
         var server = config;
         for (var flag : cluster.files("")) server = server.with(flag);
         servers.launch(server.with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
                 .awaitReady();
-        new Authority(directory, "other-ca.crt").issue("stranger", "alice");
+        new TestCa(directory, "other-ca.crt").issue("stranger", "alice");
         assertEquals("OK\n", etcdctl(port, "alice").out());
         assertNotEquals(0, etcdctl(port, "stranger").exitCode());
     }
 
-    private Command.Result etcdctl(int port, String certificate) {
-        return Command.run(
+    private ExternalCommand.Result etcdctl(int port, String certificate) {
+        return ExternalCommand.run(
                 List.of(
                         Etcd.program("etcdctl"),
                         "--endpoints=" + SecureCluster.url(port),
@@ -110,12 +110,12 @@ class TlsIT {
     @Test
     @Tag("soak")
     void autoTls_encryptsWithoutFiles() {
-        var config = servers.configure(Target.underTest());
+        var config = servers.configure(ServerUnderTest.underTest());
         int port = Ports.free(1)[0];
         servers.launch(config.with("--auto-tls")
                         .with("--listen-client-urls=http://" + config.endpoint() + "," + SecureCluster.url(port)))
                 .awaitReady();
-        var health = Command.run(List.of("curl", "-sk", SecureCluster.url(port) + "/health"), Map.of(), "");
+        var health = ExternalCommand.run(List.of("curl", "-sk", SecureCluster.url(port) + "/health"), Map.of(), "");
         assertTrue(health.out().contains("\"health\":\"true\""), health.all());
     }
 }

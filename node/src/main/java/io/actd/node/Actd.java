@@ -1,11 +1,11 @@
 package io.actd.node;
 
-import io.actd.persistence.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.server.Exit;
+import io.actd.node.server.HostProcess;
 import io.actd.node.server.Node;
-import io.actd.node.server.Program;
-import io.actd.node.server.StartException;
+import io.actd.node.server.NodeExit;
+import io.actd.node.server.StartupException;
+import io.actd.persistence.environment.Failpoints;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -59,12 +59,12 @@ public final class Actd implements AutoCloseable {
      * @param flags those of {@code bin/actd --help} without dashes; all others have their defaults. Port 0 of a client URL
      *     means any free one. Flags of the log have no effect
      * @throws IllegalArgumentException if a flag is unknown, or its value makes no sense
-     * @throws StartException if the member can not be started; nothing is left running
+     * @throws StartupException if the member can not be started; nothing is left running
      */
-    public static Actd start(Map<String, String> flags) throws StartException {
+    public static Actd start(Map<String, String> flags) throws StartupException {
         var cause = new AtomicReference<>(new End(End.Kind.STOPPED, "closed"));
-        Program program =
-                (exit, reason) -> cause.set(new End(exit == Exit.REMOVED ? End.Kind.REMOVED : End.Kind.FAILED, reason));
+        HostProcess program = (exit, reason) ->
+                cause.set(new End(exit == NodeExit.REMOVED ? End.Kind.REMOVED : End.Kind.FAILED, reason));
         return new Actd(Node.start(NodeConfig.parse(flags), new Failpoints(), program), cause);
     }
 

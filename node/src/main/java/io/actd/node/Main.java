@@ -1,25 +1,25 @@
 package io.actd.node;
 
-import io.actd.persistence.environment.Failpoints;
-import io.actd.raft.invariant.Invariant;
+import io.actd.node.config.ConfigValidator;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.config.Validation;
 import io.actd.node.config.Version;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.ConfigFile;
-import io.actd.node.flag.Environment;
+import io.actd.node.flag.EnvironmentVariables;
 import io.actd.node.flag.FlagTable;
-import io.actd.node.flag.Help;
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.HelpText;
 import io.actd.node.flag.ShadowedVariableException;
 import io.actd.node.flag.UsageException;
-import io.actd.node.log.Levels;
+import io.actd.node.log.LogLevels;
 import io.actd.node.log.LogSettings;
 import io.actd.node.log.Logging;
-import io.actd.node.server.Exit;
 import io.actd.node.server.Node;
-import io.actd.node.server.StartException;
+import io.actd.node.server.NodeExit;
+import io.actd.node.server.StartupException;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLConnection;
@@ -55,7 +55,7 @@ public final class Main {
         // the log is set up.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // A broken invariant ends the process on whatever thread it is found, so no stream or future can hide it.
-        Invariant.whenBroken(broken -> PROCESS.ended(Exit.FAILED, String.valueOf(broken.getMessage())));
+        Invariant.whenBroken(broken -> PROCESS.ended(NodeExit.FAILED, String.valueOf(broken.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
         if (status != RUNNING) System.exit(status);
     }
@@ -67,33 +67,33 @@ public final class Main {
             return start(args, environment, out, err);
         } catch (UsageException e) {
             err.println(e.getMessage());
-            err.print(Help.USAGE);
+            err.print(HelpText.USAGE);
             return WRONG_USAGE;
         } catch (ConfigException e) {
             log.atWarn().addKeyValue("error", e.getMessage()).log("failed to verify flags");
             Logging.lastWords(err, Level.WARN, String.valueOf(e.getMessage()));
         } catch (ShadowedVariableException e) {
             log.atError()
-                    .addMarker(Levels.FATAL)
+                    .addMarker(LogLevels.FATAL)
                     .addKeyValue("environment-variable", e.variable())
                     .log(e.getMessage());
             Logging.lastWords(err, Level.ERROR, e.getMessage() + ": " + e.variable());
-        } catch (StartException e) {
+        } catch (StartupException e) {
             log.atError()
-                    .addMarker(Levels.FATAL)
+                    .addMarker(LogLevels.FATAL)
                     .addKeyValue("error", e.getMessage())
                     .log("discovery failed");
             Logging.lastWords(err, Level.ERROR, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             // Threads that were started already would keep the process alive without a member.
-            log.atError().addMarker(Levels.FATAL).setCause(e).log("the member could not be started");
+            log.atError().addMarker(LogLevels.FATAL).setCause(e).log("the member could not be started");
             Logging.lastWords(err, Level.ERROR, "the member could not be started: " + e);
         }
         return CANNOT_START;
     }
 
     private static int start(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err)
-            throws UsageException, ConfigException, ShadowedVariableException, StartException {
+            throws UsageException, ConfigException, ShadowedVariableException, StartupException {
         if (!args.isEmpty()
                 && (args.getFirst().equals("gateway") || args.getFirst().equals("grpc-proxy"))) {
             throw new ConfigException("\"" + args.getFirst() + "\" is not supported yet");
@@ -105,20 +105,21 @@ public final class Main {
             return 0;
         }
         if (given.bool("help") || given.bool("h")) {
-            err.print(Help.USAGE);
-            out.print(Help.flags(table));
+            err.print(HelpText.USAGE);
+            out.print(HelpText.flags(table));
             return 0;
         }
         var settings = complete(table, given, environment);
         configureLog(LogSettings.from(settings));
         log.atInfo().addKeyValue("args", args).log("Running: ");
-        Validation.check(settings);
+        ConfigValidator.check(settings);
         var config = NodeConfig.of(settings);
         var failpoints = new Failpoints();
         if (!environment.getOrDefault("ACTD_FAILPOINTS", "").isBlank())
             ServiceLoader.load(Failpoints.Schedule.class)
                     .findFirst()
-                    .orElseThrow(() -> new ConfigException("ACTD_FAILPOINTS needs the test jar of actd-persistence in ACTD_CLASSPATH"))
+                    .orElseThrow(() -> new ConfigException(
+                            "ACTD_FAILPOINTS needs the test jar of actd-persistence in ACTD_CLASSPATH"))
                     .arm(failpoints);
         Node.start(config, failpoints, PROCESS);
         Systemd.notifyReady();
@@ -126,7 +127,7 @@ public final class Main {
     }
 
     /** A configuration file replaces command line and environment (spec OP-7). */
-    private static Settings complete(FlagTable table, Settings given, Map<String, String> environment)
+    private static FlagValues complete(FlagTable table, FlagValues given, Map<String, String> environment)
             throws ConfigException, ShadowedVariableException {
         var file = given.isSet("config-file")
                 ? given.text("config-file")
@@ -138,13 +139,13 @@ public final class Main {
                             + "variables will be ignored if provided");
             return ConfigFile.read(table, Path.of(file));
         }
-        Environment.apply(table, given, environment);
+        EnvironmentVariables.apply(table, given, environment);
         return given;
     }
 
     private static void configureLog(LogSettings settings) throws UsageException, ConfigException {
         try {
-            Levels.threshold(settings.level());
+            LogLevels.threshold(settings.level());
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -2,17 +2,17 @@ package io.actd.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.node.log.Levels;
+import io.actd.node.log.LogLevels;
 import io.actd.node.log.Logging;
-import io.actd.node.server.Exit;
-import io.actd.node.server.Program;
+import io.actd.node.server.HostProcess;
+import io.actd.node.server.NodeExit;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** A process that is one member: signals stop it, and when the member ends, the process does. */
-final class MemberProcess implements Program {
+final class MemberProcess implements HostProcess {
     private static final Logger log = LoggerFactory.getLogger(MemberProcess.class);
     private static final Config FATAL = ConfigFactory.parseMap(Map.of("pekko.jvm-exit-on-fatal-error", true));
 
@@ -31,9 +31,9 @@ final class MemberProcess implements Program {
 
     /** Says why and ends the process at once; files are not closed, as if it had crashed. */
     @Override
-    public void ended(Exit exit, String reason) {
+    public void ended(NodeExit exit, String reason) {
         log.atError()
-                .addMarker(Levels.FATAL)
+                .addMarker(LogLevels.FATAL)
                 .addKeyValue("error", reason)
                 .addKeyValue("exit-status", exit.status())
                 .log("ending the process");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.node.server.StartException;
+import io.actd.node.server.StartupException;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import io.etcd.jetcd.ByteSequence;
@@ -109,7 +109,7 @@ class ActdTest {
         assertThrows(IllegalArgumentException.class, () -> Actd.start(Map.of("no-such-flag", "x")));
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var url = "http://127.0.0.1:" + taken.getLocalPort();
-            var refused = assertThrows(StartException.class, () -> Actd.start(flags("m1", url, "m1=" + url)));
+            var refused = assertThrows(StartupException.class, () -> Actd.start(flags("m1", url, "m1=" + url)));
             assertTrue(String.valueOf(refused.getMessage()).contains("address already in use"), refused.getMessage());
         }
     }
@@ -144,7 +144,7 @@ class ActdTest {
             }
         }
         flags.put("backend", "leveldb");
-        var refused = assertThrows(StartException.class, () -> Actd.start(flags));
+        var refused = assertThrows(StartupException.class, () -> Actd.start(flags));
         assertTrue(refused.getMessage().contains("--backend=rocksdb"), refused.getMessage());
     }
 
@@ -152,7 +152,7 @@ class ActdTest {
     void dataOfEtcd_areLeftAlone() throws Exception {
         var store = Files.createDirectories(dir.resolve("m1/member/snap")).resolve("db");
         Files.createFile(store);
-        var refused = assertThrows(StartException.class, () -> Actd.start(flags("m1", FREE, "m1=" + FREE)));
+        var refused = assertThrows(StartupException.class, () -> Actd.start(flags("m1", FREE, "m1=" + FREE)));
         assertTrue(String.valueOf(refused.getMessage()).contains("actdutl import"), refused.getMessage());
         try (var files = Files.walk(dir.resolve("m1"))) {
             assertEquals(4, files.count());

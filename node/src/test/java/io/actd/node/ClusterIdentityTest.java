@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.node.server.StartupException;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.identity.Marker;
-import io.actd.node.server.StartException;
-import io.actd.testkit.Authority;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.ServerSocket;
@@ -82,7 +82,7 @@ class ClusterIdentityTest {
     @Test
     void firstMemberWipedWhileItsPeersRun_withPeerTls_rejoins() throws Exception {
         peerTls = true;
-        var authority = new Authority(dir, "ca.crt");
+        var authority = new TestCa(dir, "ca.crt");
         for (int i = 0; i < 3; i++) authority.issue("m" + i, "m" + i, host(i));
         wipeAndStart(grow(3).getFirst());
         await(() -> has(0, "old"));
@@ -106,7 +106,7 @@ class ClusterIdentityTest {
                 end.reason());
         assertEquals(
                 end.reason(),
-                assertThrows(StartException.class, () -> start(flags(0))).getMessage());
+                assertThrows(StartupException.class, () -> start(flags(0))).getMessage());
 
         var kept = Files.move(dir.resolve("m0"), dir.resolve("kept"));
         try (var forced = start(flags(0, "data-dir", kept.toString(), "force-new-cluster", "true"))) {
@@ -136,11 +136,11 @@ class ClusterIdentityTest {
     void restoredForOneMember_isRefusedWithTheFlagsOfThree_untilItHasServed() throws Exception {
         start(flags(0)).close();
         var environment = new Environment(Clock.system(), new SystemDisk(), new Random(), new Failpoints());
-        var restored = new Marker.Members("default", Map.of("default", List.of("http://localhost:2380")));
-        Marker.RESTORED.write(environment, dir.resolve("m0"), restored);
+        var restored = new MarkerFile.Members("default", Map.of("default", List.of("http://localhost:2380")));
+        MarkerFile.RESTORED.write(environment, dir.resolve("m0"), restored);
         var three = flags(0, "initial-cluster", cluster(3));
 
-        var refused = assertThrows(StartException.class, () -> start(three)).getMessage();
+        var refused = assertThrows(StartupException.class, () -> start(three)).getMessage();
         var needed = "--name=m0 --initial-cluster=" + cluster(3) + " --initial-advertise-peer-urls=" + peerUrl(0);
         assertTrue(String.valueOf(refused).contains(needed), refused);
         start(flags(0)).close();
@@ -164,7 +164,7 @@ class ClusterIdentityTest {
         return start(flags(0));
     }
 
-    private Actd start(Map<String, String> flags) throws StartException {
+    private Actd start(Map<String, String> flags) throws StartupException {
         var member = Actd.start(flags);
         started.add(member);
         return member;

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.persistence.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
-import io.actd.node.server.Exit;
+import io.actd.node.server.HostProcess;
 import io.actd.node.server.Node;
-import io.actd.node.server.Program;
-import io.actd.testkit.Authority;
-import io.actd.testkit.Cable;
+import io.actd.node.server.NodeExit;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
+import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.InetAddress;
@@ -87,7 +87,7 @@ class PeerAddressesTest {
 
     @Test
     void ownUrlSpelledInTwoWays_andAProxyAndADeadUrlForTheOther_serves() throws Exception {
-        try (var proxy = new Cable(url("http", 1))) {
+        try (var proxy = new TcpProxy(url("http", 1))) {
             configure("http://localhost:" + ports[0], "http://127.0.0.1:1," + proxy.url());
             flags(0).put("initial-advertise-peer-urls", url("http", 0));
             flags(1).put("listen-peer-urls", url("http", 1));
@@ -170,13 +170,13 @@ class PeerAddressesTest {
                         "strict-reconfig-check", "false")));
     }
 
-    private Authority issueCertificates(String... hosts) {
-        var authority = new Authority(dir, "ca.crt");
+    private TestCa issueCertificates(String... hosts) {
+        var authority = new TestCa(dir, "ca.crt");
         for (int i = 0; i < hosts.length; i++) useCertificate(authority, i, hosts[i]);
         return authority;
     }
 
-    private void useCertificate(Authority authority, int member, String... hosts) {
+    private void useCertificate(TestCa authority, int member, String... hosts) {
         authority.issue("m" + member, "m" + member, hosts);
         flags(member).put("peer-cert-file", dir.resolve("m" + member + ".crt").toString());
         flags(member).put("peer-key-file", dir.resolve("m" + member + ".key").toString());
@@ -230,14 +230,14 @@ class PeerAddressesTest {
 
     /** Returns when all of them serve clients. */
     private void start(int... members) throws Exception {
-        var program = new Program() {
+        var program = new HostProcess() {
             @Override
             public Config overrides() {
                 return overrides;
             }
 
             @Override
-            public void ended(Exit exit, String reason) {
+            public void ended(NodeExit exit, String reason) {
                 failures.add(reason);
             }
         };

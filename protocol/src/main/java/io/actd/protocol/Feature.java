@@ -6,7 +6,7 @@ package io.actd.protocol;
  *
  * <p>Each row is one level of the cluster's {@link ServerVersion}. A new one is added at the end; none is moved or removed,
  * because members and logs speak of them by their place. When every member knows a feature, the leader raises the cluster's
- * version through the log, and from that entry on {@code MemberTable.allows} is true, on all members and for good.
+ * version through the log, and from that entry on {@code MembershipView.allows} is true, on all members and for good.
  */
 public enum Feature {
     /** The log alone says how long a lease lives and how many learners there may be, not the flags of each member. */

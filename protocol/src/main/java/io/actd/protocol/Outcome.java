@@ -8,13 +8,13 @@ public sealed interface Outcome {
     record Ok(Message response) implements Outcome {}
 
     /** @param refusal why; the request had no effect */
-    record Refused(Refusal refusal) implements Outcome {}
+    record Refused(EtcdError refusal) implements Outcome {}
 
     static Outcome ok(Message response) {
         return new Ok(response);
     }
 
-    static Outcome refused(Refusal refusal) {
+    static Outcome refused(EtcdError refusal) {
         return new Refused(refusal);
     }
 }

@@ -8,13 +8,13 @@ import java.util.List;
 
 /** Stands for election (§5.2): it has raised its term, voted for itself and asked the others for their votes. */
 final class Candidate implements Role {
-    private final MemberState state;
+    private final RaftState state;
     private final boolean leadershipTransfer;
-    private final Votes votes = new Votes();
+    private final VoteTracker votes = new VoteTracker();
     private int electionTimeoutTicks;
     private int elapsedTicks;
 
-    private Candidate(MemberState state, boolean leadershipTransfer) {
+    private Candidate(RaftState state, boolean leadershipTransfer) {
         this.state = state;
         this.leadershipTransfer = leadershipTransfer;
         this.electionTimeoutTicks = state.drawElectionTimeout();
@@ -26,7 +26,7 @@ final class Candidate implements Role {
      *
      * @param leadershipTransfer the old leader asked for it (thesis §3.10)
      */
-    static Role stand(MemberState s, boolean leadershipTransfer) {
+    static Role stand(RaftState s, boolean leadershipTransfer) {
         s.enterTerm(s.currentTerm() + 1);
         s.voteFor(s.self());
         var role = new Candidate(s, leadershipTransfer);
@@ -129,7 +129,7 @@ final class Candidate implements Role {
     public void leave() {}
 
     @Override
-    public MemberState state() {
+    public RaftState state() {
         return state;
     }
 

@@ -63,7 +63,7 @@ public sealed interface Effect {
     record SendSnapshot(long peer) implements Effect {}
 
     /** The leader's {@link Message.InstallSnapshot} is newer than this log: install the received store. */
-    record InstallSnapshot(SnapshotMark mark, long leader) implements Effect {}
+    record InstallSnapshot(SnapshotMetadata mark, long leader) implements Effect {}
 
     /**
      * The leader's disk has written nothing for an election timeout, while other disks have. The leader tries to hand

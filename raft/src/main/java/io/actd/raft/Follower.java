@@ -1,11 +1,11 @@
 package io.actd.raft;
 
-import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Effect.DropReason;
 import io.actd.raft.Effect.ReadDropped;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.AppendEntries;
 import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.invariant.Invariant;
 import java.util.List;
 
 /**
@@ -13,7 +13,7 @@ import java.util.List;
  * silent.
  */
 final class Follower implements Role {
-    private final MemberState state;
+    private final RaftState state;
     private final ForwardedReads reads;
     private final int electionTimeoutTicks;
     private long leader;
@@ -26,7 +26,7 @@ final class Follower implements Role {
      */
     private long transferTo;
 
-    Follower(MemberState state, long leader, long transferTo) {
+    Follower(RaftState state, long leader, long transferTo) {
         this.state = state;
         this.leader = leader;
         this.transferTo = transferTo;
@@ -111,8 +111,8 @@ final class Follower implements Role {
     private void checkMemory(long acknowledgedIndex) {
         long lastIndex = state.log().lastIndex();
         if (acknowledgedIndex > lastIndex) {
-            throw new MemoryLost("this disk was put back to an earlier state: its log ends at entry " + lastIndex
-                    + ", but this member has acknowledged entry " + acknowledgedIndex);
+            throw new LogRollbackException("this disk was put back to an earlier state: its log ends at entry "
+                    + lastIndex + ", but this member has acknowledged entry " + acknowledgedIndex);
         }
     }
 
@@ -202,7 +202,7 @@ final class Follower implements Role {
 
     /** InstallSnapshot RPC (§7). */
     private void install(Message.InstallSnapshot request) {
-        SnapshotMark mark = request.mark();
+        SnapshotMetadata mark = request.mark();
         if (mark.index() > state.commitIndex() && !state.log().matches(mark.id())) {
             state.install(mark, request.from()); // answered once it is installed
             return;
@@ -276,7 +276,7 @@ final class Follower implements Role {
     }
 
     @Override
-    public MemberState state() {
+    public RaftState state() {
         return state;
     }
 

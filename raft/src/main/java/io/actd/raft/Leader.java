@@ -1,8 +1,8 @@
 package io.actd.raft;
 
-import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Effect.DropReason;
 import io.actd.raft.Effect.RoleName;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes proposals, replicates its log, decides what is committed, and confirms reads (§5.3, §8). */
 final class Leader implements Role {
-    private final MemberState state;
+    private final RaftState state;
     private final Replication replication;
-    private final ReadRounds reads = new ReadRounds();
+    private final ReadIndexQueue reads = new ReadIndexQueue();
 
     /** Index of the empty entry of this leadership: once it is committed, so is everything before (§8). */
     private final long firstOwnIndex;
@@ -43,7 +43,7 @@ final class Leader implements Role {
 
     private long lateBytes;
 
-    private final OwnDisk ownDisk = new OwnDisk();
+    private final DiskStallDetector ownDisk = new DiskStallDetector();
 
     /** Voter to which leadership was last to be handed over because of this disk, 0 if none. */
     private long heir;
@@ -54,7 +54,7 @@ final class Leader implements Role {
      */
     private int departureTicks;
 
-    private Leader(MemberState state) {
+    private Leader(RaftState state) {
         this.state = state;
         this.replication = new Replication(state);
         this.ownLastIndex = state.log().lastIndex();
@@ -70,7 +70,7 @@ final class Leader implements Role {
      * §8: a new leader commits an empty entry at once, to learn which entries are committed. The appends tell all peers
      * that it won.
      */
-    static Leader elected(MemberState s) {
+    static Leader elected(RaftState s) {
         Invariant.check(s.votedFor() == s.self(), "leader-voted-for-itself", s.votedFor(), s.self());
         var leader = new Leader(s);
         leader.append(Entry.Type.NORMAL, List.of(Payload.EMPTY));
@@ -125,7 +125,7 @@ final class Leader implements Role {
                     take(forwarded);
                 }
             }
-            case Message.ReadIndexRequest request -> ask(new ReadRounds.Read(request.from(), request.readId()));
+            case Message.ReadIndexRequest request -> ask(new ReadIndexQueue.Read(request.from(), request.readId()));
             // §5.2: at most one leader can be elected in a given term.
             case Message.AppendEntries append -> onOtherLeader(append.from());
             case Message.Heartbeat heartbeat -> onOtherLeader(heartbeat.from());
@@ -266,14 +266,14 @@ final class Leader implements Role {
 
     @Override
     public Role readIndex(long readId) {
-        ask(new ReadRounds.Read(state.self(), readId));
+        ask(new ReadIndexQueue.Read(state.self(), readId));
         return this;
     }
 
-    private void ask(ReadRounds.Read read) {
+    private void ask(ReadIndexQueue.Read read) {
         if (!departing()
                 && hasCommittedInOwnTerm()
-                && ReadRounds.isConfirmedByAsking(state.membership(), state.self(), read.from())) {
+                && ReadIndexQueue.isConfirmedByAsking(state.membership(), state.self(), read.from())) {
             answer(read, state.commitIndex());
             return;
         }
@@ -299,7 +299,7 @@ final class Leader implements Role {
         }
     }
 
-    private void answer(ReadRounds.Read read, long readIndex) {
+    private void answer(ReadIndexQueue.Read read, long readIndex) {
         if (read.from() == state.self()) {
             state.tellRead(new Effect.ReadReady(read.id(), readIndex));
         } else {
@@ -456,7 +456,7 @@ final class Leader implements Role {
 
     @Override
     public void leave() {
-        for (ReadRounds.Read read : reads.giveUp()) {
+        for (ReadIndexQueue.Read read : reads.giveUp()) {
             if (read.from() == state.self()) { // followers drop theirs when they see the new term
                 state.tell(new Effect.ReadDropped(read.id()));
             }
@@ -469,7 +469,7 @@ final class Leader implements Role {
     }
 
     @Override
-    public MemberState state() {
+    public RaftState state() {
         return state;
     }
 

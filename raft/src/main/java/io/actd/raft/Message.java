@@ -64,7 +64,7 @@ public sealed interface Message {
     record HeartbeatReply(long from, long to, long term, long readRound) implements Message {}
 
     /** InstallSnapshot RPC (§7): only the mark; the state itself travels on a channel of its own before this. */
-    record InstallSnapshot(long from, long to, long term, SnapshotMark mark) implements Message {}
+    record InstallSnapshot(long from, long to, long term, SnapshotMetadata mark) implements Message {}
 
     /** The leader asks a follower to campaign at once (thesis §3.10). */
     record TimeoutNow(long from, long to, long term) implements Message {}

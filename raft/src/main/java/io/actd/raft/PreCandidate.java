@@ -11,18 +11,18 @@ import java.util.List;
  * disturbs no leader (thesis §9.6). Its messages promise nothing that has to be durable.
  */
 final class PreCandidate implements Role {
-    private final MemberState state;
-    private final Votes votes = new Votes();
+    private final RaftState state;
+    private final VoteTracker votes = new VoteTracker();
     private final int electionTimeoutTicks;
     private int elapsedTicks;
 
-    private PreCandidate(MemberState state) {
+    private PreCandidate(RaftState state) {
         this.state = state;
         this.electionTimeoutTicks = state.drawElectionTimeout();
     }
 
     /** Asks all voters; a lone voter goes on to the election at once. */
-    static Role ask(MemberState s) {
+    static Role ask(RaftState s) {
         var role = new PreCandidate(s);
         role.votes.record(s.self(), true);
         role.askSilent();
@@ -112,7 +112,7 @@ final class PreCandidate implements Role {
     public void leave() {}
 
     @Override
-    public MemberState state() {
+    public RaftState state() {
         return state;
     }
 

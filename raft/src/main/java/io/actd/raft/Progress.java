@@ -56,7 +56,7 @@ final class Progress {
     private long snapshotFromIndex;
 
     /** SNAPSHOT: mark of the store that has arrived at the peer; null while it is still being sent. */
-    private @Nullable SnapshotMark delivered;
+    private @Nullable SnapshotMetadata delivered;
 
     private int ticksSinceDelivery;
 
@@ -78,7 +78,7 @@ final class Progress {
     }
 
     @Nullable
-    SnapshotMark delivered() {
+    SnapshotMetadata delivered() {
         return delivered;
     }
 
@@ -232,7 +232,7 @@ final class Progress {
         return recentlyActive || activeBefore ? matchIndex : Long.MAX_VALUE;
     }
 
-    void delivered(SnapshotMark mark) {
+    void delivered(SnapshotMetadata mark) {
         delivered = mark;
         ticksSinceDelivery = 0;
     }

@@ -8,15 +8,15 @@ import java.util.random.RandomGenerator;
 
 /** One member of a Raft group. Not thread-safe: one owner feeds it events. */
 public final class Raft {
-    private final MemberState state;
+    private final RaftState state;
     private Role role;
 
     /**
      * Starts as a follower with the recovered state. The first step hands out the entries that are committed but not
      * applied.
      */
-    public Raft(RaftConfig config, Recovered recovered, RandomGenerator random) {
-        state = new MemberState(config, recovered, random);
+    public Raft(RaftConfig config, RecoveredState recovered, RandomGenerator random) {
+        state = new RaftState(config, recovered, random);
         role = new Follower(state, 0, 0); // §5.2: servers start up as followers
     }
 

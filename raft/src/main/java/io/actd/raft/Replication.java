@@ -1,8 +1,8 @@
 package io.actd.raft;
 
-import io.actd.raft.invariant.Invariant;
 import io.actd.raft.Message.AppendEntries;
 import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,10 +15,10 @@ final class Replication {
     /** After so many election timeouts a peer that got the store, but has not acknowledged it, is probed again. */
     private static final int INSTALL_PATIENCE = 10;
 
-    private final MemberState state;
+    private final RaftState state;
     private final Map<Long, Progress> peers = new TreeMap<>(Long::compareUnsigned);
 
-    Replication(MemberState state) {
+    Replication(RaftState state) {
         this.state = state;
         takeNew();
     }
@@ -197,7 +197,7 @@ final class Replication {
         }
         progress.heard();
         progress.resume();
-        SnapshotMark delivered = progress.delivered();
+        SnapshotMetadata delivered = progress.delivered();
         if (delivered != null) {
             sendInstall(peer, delivered);
         } else if (progress.mode() == Progress.Mode.REPLICATE && !progress.maySend()) {
@@ -240,7 +240,7 @@ final class Replication {
         }
     }
 
-    private void sendInstall(long peer, SnapshotMark mark) {
+    private void sendInstall(long peer, SnapshotMetadata mark) {
         state.send(new Message.InstallSnapshot(state.self(), peer, state.currentTerm(), mark));
     }
 

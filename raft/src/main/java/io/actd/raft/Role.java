@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * that was replaced is never used again, so it lives for one term at most.
  */
 sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
-    MemberState state();
+    RaftState state();
 
     RoleName name();
 
@@ -92,7 +92,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
 
     /** Answers a request for a vote or a pre-vote; true if it is granted. */
     default boolean answer(RequestVote request) {
-        MemberState s = state();
+        RaftState s = state();
         // §5.4.1: deny if the own log is more up-to-date than the candidate's.
         boolean upToDate = request.last().compareTo(s.log().last()) >= 0;
         // §5.2: one vote per term, first come first served. A pre-vote binds nobody, but asks for a later term (thesis

@@ -27,7 +27,7 @@ class ScenarioTest {
     void scenario_runsAsWritten(String name) throws IOException {
         Path file = SCENARIOS.resolve(name);
         String written = Files.readString(file);
-        String happened = Scenario.run(written);
+        String happened = ScenarioRunner.run(written);
         if (Boolean.getBoolean("actd.rewrite")) {
             Files.writeString(file, happened);
         } else {

@@ -1,6 +1,6 @@
 package io.actd.actors.api;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 
 /** A read that waits until its index is applied. Exactly one of the two methods is called, once; neither may throw. */
 public interface ReadTask {
@@ -8,5 +8,5 @@ public interface ReadTask {
     void run();
 
     /** The read can not be served; must not block. */
-    void refused(Refusal refusal);
+    void refused(EtcdError refusal);
 }

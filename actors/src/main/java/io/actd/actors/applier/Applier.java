@@ -1,20 +1,20 @@
 package io.actd.actors.applier;
 
 import io.actd.actors.api.ReadTask;
-import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.Memory.Holder;
-import io.actd.raft.invariant.Invariant;
 import io.actd.actors.lease.Lessor;
+import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.persistence.state.ApplyResult;
+import io.actd.persistence.state.LeaseChange;
+import io.actd.persistence.state.StateMachine;
 import io.actd.protocol.Outcome;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.state.Applied;
-import io.actd.persistence.state.LeaseChange;
-import io.actd.persistence.state.StateMachine;
-import io.actd.actors.watch.WatchHub;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The MVCC applier: applies committed entries in order, publishes their events and answers the waiting clients.
  *
  * <p>Only the {@code RaftNode} sends to it. The limit on proposals also limits the entries that wait here. Applied rows
- * gather in the store's write buffer. The {@link StoreKeeper} writes them to disk every {@link #FLUSH_INTERVAL}, or
- * sooner if there are more than {@link #FLUSH_BYTES}. While {@link Holder#STORE} is full because of a slow disk,
+ * gather in the store's write buffer. The {@link StoreFlusher} writes them to disk every {@link #FLUSH_INTERVAL}, or
+ * sooner if there are more than {@link #FLUSH_BYTES}. While {@link Budget#STORE} is full because of a slow disk,
  * applying pauses. A failure stops the member.
  */
 public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
@@ -55,15 +55,15 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      * Use this store from now on. It is newer than every entry sent before, and the log has its mark (§7). It contains
      * the effects of those entries, but not their answers: clients that still wait for one get a timeout.
      */
-    public record Install(ReceivedStore store) implements Command {}
+    public record Install(ReceivedSnapshot store) implements Command {}
 
     /** The present store is corrupt: use this one instead, as soon as every entry that it contains was sent here. */
-    public record Replace(ReceivedStore store) implements Command {}
+    public record Replace(ReceivedSnapshot store) implements Command {}
 
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
 
-    private record StoreFlushed(SnapshotMark mark) implements Command {}
+    private record StoreFlushed(SnapshotMetadata mark) implements Command {}
 
     private enum KeeperEnded implements Command {
         INSTANCE
@@ -87,19 +87,19 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     public record TermBegun(long term) implements Progress {}
 
     /** The store holds everything up to this mark, durably. */
-    public record StoreDurable(SnapshotMark mark) implements Progress {}
+    public record StoreDurable(SnapshotMetadata mark) implements Progress {}
 
-    private final ApplierParts parts;
+    private final ApplierDependencies parts;
     private final StateMachine state;
-    private final PendingReplies pending;
+    private final PendingResponses pending;
     private final Clock clock;
-    private final Memory.Share unflushed;
-    private final ActorRef<StoreKeeper.Command> keeper;
-    private final ActorRef<StoreKeeper.Flushed> flushed;
+    private final MemoryBudgets.Share unflushed;
+    private final ActorRef<StoreFlusher.Command> keeper;
+    private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
     /** The store that replaces a corrupt one as soon as the entries sent here reach its mark. */
-    private @Nullable ReceivedStore successor;
+    private @Nullable ReceivedSnapshot successor;
 
     private Membership membership;
 
@@ -108,23 +108,23 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
 
     private boolean flushUnderWay;
 
-    private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierParts parts) {
+    private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierDependencies parts) {
         super(context);
         context.setLoggerName(Applier.class); // otherwise a timer chooses the name
         this.parts = parts;
         this.state = parts.state();
         this.pending = parts.pending();
         this.clock = parts.environment().clock();
-        this.unflushed = parts.environment().memory().of(Holder.STORE);
+        this.unflushed = parts.environment().memory().of(Budget.STORE);
         this.membership = state.membership();
         this.term = state.appliedTerm();
         this.keeper = parts.keeper();
-        this.flushed = context.messageAdapter(StoreKeeper.Flushed.class, done -> new StoreFlushed(done.mark()));
+        this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.mark()));
         context.watchWith(keeper, KeeperEnded.INSTANCE);
         timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
     }
 
-    public static Behavior<Command> create(ApplierParts parts) {
+    public static Behavior<Command> create(ApplierDependencies parts) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, parts)));
     }
 
@@ -185,7 +185,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
-            if (applied.compacted()) keeper.tell(StoreKeeper.CompactionAccepted.INSTANCE);
+            if (applied.compacted()) keeper.tell(StoreFlusher.CompactionAccepted.INSTANCE);
             // The Raft rules wait for every conf change, even if it changed nothing (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
         }
@@ -201,7 +201,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     /** Only a member whose client waits reads anything for a response. */
-    private void prepareReply(Applied applied, List<Runnable> replies) {
+    private void prepareReply(ApplyResult applied, List<Runnable> replies) {
         var outcome = applied.outcome();
         var reply = outcome == null ? null : pending.remove(applied.requestId());
         if (outcome == null || reply == null) return;
@@ -209,7 +209,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     /** Reports how long this command took; returns the present time. */
-    private long timed(Applied applied, long begunNanos) {
+    private long timed(ApplyResult applied, long begunNanos) {
         long now = clock.nanoTime();
         if (!applied.op().isEmpty()) {
             parts.metrics().applied(applied.op(), !(applied.outcome() instanceof Outcome.Refused), now - begunNanos);
@@ -217,21 +217,21 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         return now;
     }
 
-    private void onInstall(ReceivedStore store) {
+    private void onInstall(ReceivedSnapshot store) {
         committed.clear();
         dropSuccessorFor(store);
         successor = null;
         install(store);
     }
 
-    private void onReplace(ReceivedStore store) {
+    private void onReplace(ReceivedSnapshot store) {
         dropSuccessorFor(store);
         successor = store;
         succeed();
         applyCommitted();
     }
 
-    private void dropSuccessorFor(ReceivedStore store) {
+    private void dropSuccessorFor(ReceivedSnapshot store) {
         // The next start removes its files.
         if (successor != null && !successor.equals(store)) successor.state().close();
     }
@@ -246,13 +246,13 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         install(next);
     }
 
-    private void install(ReceivedStore store) {
+    private void install(ReceivedSnapshot store) {
         var replaced = state.install(store.state());
         membership = state.membership();
         term = state.appliedTerm();
         pending.uncertainUpTo(term);
         // The keeper first finishes a flush under way, which still writes to the replaced store.
-        keeper.tell(new StoreKeeper.Replaced(replaced, store.name()));
+        keeper.tell(new StoreFlusher.Replaced(replaced, store.name()));
         parts.watchHub().tell(new WatchHub.Restored(state.store().revision()));
         parts.owner().tell(new AppliedTo(state.appliedIndex(), membership));
         releaseReads();
@@ -296,7 +296,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         var cut = state.beginFlush();
         if (cut == null) return;
         flushUnderWay = true;
-        keeper.tell(new StoreKeeper.Flush(
-                cut, new SnapshotMark(state.appliedIndex(), state.appliedTerm(), membership), flushed));
+        keeper.tell(new StoreFlusher.Flush(
+                cut, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed));
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * port (spec operations.md). A member that needs others before it can serve clients answers, too: it may need the very process that
  * asks.
  *
- * <p>Sender: the {@link ClusterEnquiry} of any process that reaches the peer port, with few questions. Holds no state. If it
+ * <p>Sender: the {@link ClusterDirectoryClient} of any process that reaches the peer port, with few questions. Holds no state. If it
  * fails it is not restarted, and later questions get no answer.
  */
 public final class ClusterDirectory {
@@ -79,7 +79,7 @@ public final class ClusterDirectory {
         // While the applier replaces a member, the table may list it without its disk.
         if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
             return new Starting(member.clusterId(), history);
-        var cluster = new RunningCluster(
+        var cluster = new ClusterDescription(
                 member.clusterId(),
                 version == null ? "" : version.toString(),
                 members,

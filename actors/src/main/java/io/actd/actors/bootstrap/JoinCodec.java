@@ -1,10 +1,10 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.persistence.identity.History;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.Founder;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
+import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.join.ClusterAnswer;
 
 /** Converts between {@link JoinMessage.ClusterAnswer} and its message in {@code join.proto}. */
@@ -50,10 +50,10 @@ final class JoinCodec {
                     founder.getClusterId(), founder.getMemberId(), founder.getDisk(), founder.getProposalMap());
         }
         var told = answer.getHistory();
-        var history = new History(told.getId(), told.getSince(), told.getFoundersMap());
+        var history = new Incarnation(told.getId(), told.getSince(), told.getFoundersMap());
         if (!answer.getReady())
             return answer.hasHistory() ? new Starting(answer.getClusterId(), history) : NotReady.INSTANCE;
-        var cluster = new RunningCluster(
+        var cluster = new ClusterDescription(
                 answer.getClusterId(),
                 answer.getClusterVersion(),
                 answer.getMembersList(),
@@ -67,7 +67,7 @@ final class JoinCodec {
                 answer.getUptimeSeconds());
     }
 
-    private static io.actd.protocol.join.History history(History history) {
+    private static io.actd.protocol.join.History history(Incarnation history) {
         return io.actd.protocol.join.History.newBuilder()
                 .setId(history.id())
                 .setSince(history.sinceMillis())

@@ -1,12 +1,12 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.persistence.identity.History;
+import io.actd.persistence.identity.Incarnation;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages between {@link ClusterEnquiry} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
+/** Messages between {@link ClusterDirectoryClient} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
 public sealed interface JoinMessage {
     /**
      * @param about id of the member that asks, 0 if it does not know it yet
@@ -23,7 +23,7 @@ public sealed interface JoinMessage {
     }
 
     /** The member asked has a log of this history, but can not describe its cluster yet; ask again. */
-    record Starting(long clusterId, History history) implements ClusterAnswer {}
+    record Starting(long clusterId, Incarnation history) implements ClusterAnswer {}
 
     /**
      * The member asked has no log either, and waits for the others to found a cluster.
@@ -43,7 +43,11 @@ public sealed interface JoinMessage {
      * @param uptimeSeconds how long the member asked has been running; 0 if its version does not tell
      */
     record Described(
-            RunningCluster cluster, boolean removed, boolean replacementRemoved, boolean hasLeader, long uptimeSeconds)
+            ClusterDescription cluster,
+            boolean removed,
+            boolean replacementRemoved,
+            boolean hasLeader,
+            long uptimeSeconds)
             implements ClusterAnswer {
         /** True if the member asked about was removed, and another one has its peer URLs. */
         public boolean isReplaced(Collection<String> peerUrls) {

@@ -3,7 +3,7 @@
  * answers from applied state. Each question has a connection of its own to the peer port.
  *
  * <pre>
- *   ClusterEnquiry ── ClusterQuestion ──▶ ClusterDirectory (one on each member)
+ *   ClusterDirectoryClient ── ClusterQuestion ──▶ ClusterDirectory (one on each member)
  *                  ◀── ClusterAnswer ───
  * </pre>
  *

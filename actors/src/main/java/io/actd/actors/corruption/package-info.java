@@ -3,7 +3,7 @@
  *
  * <pre>
  *   any member                                        every other member
- *   CorruptionWatch ──HashWanted──▶                   CorruptionWatch: hashes its store at that revision, in small steps
+ *   CorruptionChecker ──HashWanted──▶                   CorruptionChecker: hashes its store at that revision, in small steps
  *        ▲  ◀──────────StoreHash───                        │
  *        │ a majority agrees on another hash: StoreDiffers ▼
  *        └───────── the leader sends its store ◀──StoreWanted── marks its store, applies and answers nothing more

@@ -1,11 +1,11 @@
 package io.actd.actors.lease;
 
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reads;
-import io.actd.actors.api.Reply;
-import io.actd.persistence.environment.Memory;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.LeaseLeasesResponse;
 import io.actd.protocol.api.LeaseStatus;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the lease responses that grow with the state: the keys of a lease, and the list of all leases. They are built on the list
  * executor, whose few threads bound how many exist at a time; once encoded, they count as any other reply. A response whose objects
- * would take more than half of the memory for replies fails with {@link Refusal#LEASE_LIST_TOO_LARGE}. Thread-safe.
+ * would take more than half of the memory for replies fails with {@link EtcdError#LEASE_LIST_TOO_LARGE}. Thread-safe.
  */
 public final class LeaseListings {
     /** Heap that a key in a response takes apart from its bytes. */
@@ -32,15 +32,15 @@ public final class LeaseListings {
 
     private record Expiry(long leaseId, long atMillis) {}
 
-    private final Reads member;
+    private final ReadApi member;
     private final AtomicInteger queued = new AtomicInteger();
 
-    public LeaseListings(Reads member) {
+    public LeaseListings(ReadApi member) {
         this.member = member;
     }
 
     /** Adds the keys to the leader's response, once this member has applied everything that was committed before the call. */
-    public void addCommittedKeys(LeaseTimeToLiveResponse response, Reply reply) {
+    public void addCommittedKeys(LeaseTimeToLiveResponse response, ResponseCallback reply) {
         member.linearizableRead(new ReadTask() {
             @Override
             public void run() {
@@ -48,21 +48,21 @@ public final class LeaseListings {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void refused(EtcdError refusal) {
                 reply.done(Outcome.refused(refusal));
             }
         });
     }
 
     /** Adds the keys that are attached in the applied state (spec L-16). */
-    void addKeys(LeaseTimeToLiveResponse response, Reply reply) {
+    void addKeys(LeaseTimeToLiveResponse response, ResponseCallback reply) {
         submit(reply, () -> {
             var leases = member.state().leases();
             var withKeys = response.toBuilder();
             long bytesLeft = maxBytes();
             for (var key : leases.keysOf(response.getID())) {
                 bytesLeft -= KEY_OVERHEAD_BYTES + key.size();
-                if (bytesLeft < 0) return Outcome.refused(Refusal.LEASE_LIST_TOO_LARGE);
+                if (bytesLeft < 0) return Outcome.refused(EtcdError.LEASE_LIST_TOO_LARGE);
                 withKeys.addKeys(key);
             }
             // Revoked meanwhile: the keys may be incomplete.
@@ -77,9 +77,9 @@ public final class LeaseListings {
      *
      * @param clock the leader's leases, listed in order of expiry; null on other members, which list theirs by ID
      */
-    void listLeases(@Nullable Collection<Lease> clock, Reply reply) {
+    void listLeases(@Nullable Collection<TrackedLease> clock, ResponseCallback reply) {
         if (member.state().leases().count() * LEASE_BYTES > maxBytes()) {
-            reply.done(Outcome.refused(Refusal.LEASE_LIST_TOO_LARGE));
+            reply.done(Outcome.refused(EtcdError.LEASE_LIST_TOO_LARGE));
         } else if (clock == null) {
             submit(
                     reply,
@@ -111,13 +111,13 @@ public final class LeaseListings {
     }
 
     private long maxBytes() {
-        return member.memory().of(Memory.Holder.REPLIES).limitBytes() / 2;
+        return member.memory().of(MemoryBudgets.Budget.REPLIES).limitBytes() / 2;
     }
 
-    private void submit(Reply reply, Supplier<Outcome> build) {
+    private void submit(ResponseCallback reply, Supplier<Outcome> build) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
-            reply.done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+            reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         member.listExecutor().execute(() -> {

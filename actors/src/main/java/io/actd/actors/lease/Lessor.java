@@ -1,13 +1,13 @@
 package io.actd.actors.lease;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.api.Proposals;
-import io.actd.actors.api.Reads;
-import io.actd.actors.api.Reply;
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.persistence.environment.Clock;
-import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.persistence.state.LeaseChange;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * and its {@code Forwarder} send the clients' questions.
  *
  * <p>Limits: revocations under way; checkpoints per round; requests that wait here, beyond which the answer is
- * {@link Refusal#TOO_MANY_REQUESTS}. A member that does not lead keeps nothing. It refuses questions as
- * {@link Refusal#NOT_LEADER}, and those that waited when it was deposed as {@link Refusal#LEADER_CHANGED}.
+ * {@link EtcdError#TOO_MANY_REQUESTS}. A member that does not lead keeps nothing. It refuses questions as
+ * {@link EtcdError#NOT_LEADER}, and those that waited when it was deposed as {@link EtcdError#LEADER_CHANGED}.
  *
  * <p>On failure: restarted. The leases are in the applied state, and their clock begins anew as after a change of leader.
  * Requests that waited are refused.
@@ -56,17 +56,17 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public sealed interface Question extends Command {
         long leaseId();
 
-        Reply reply();
+        ResponseCallback reply();
     }
 
     /** Answered with a LeaseKeepAliveResponse (spec L-10 to L-14). */
-    public record KeepAlive(long leaseId, Reply reply) implements Question {}
+    public record KeepAlive(long leaseId, ResponseCallback reply) implements Question {}
 
     /** Answered with a LeaseTimeToLiveResponse (spec L-16). */
-    public record TimeToLive(long leaseId, boolean keys, Reply reply) implements Question {}
+    public record TimeToLive(long leaseId, boolean keys, ResponseCallback reply) implements Question {}
 
     /** Answered with a LeaseLeasesResponse (spec L-17). */
-    public record Leases(Reply reply) implements Command {}
+    public record Leases(ResponseCallback reply) implements Command {}
 
     /** Sent by the only timer. */
     enum Tick implements Command {
@@ -74,18 +74,20 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** This member surely leads and has applied everything committed before; or the refusal if that could not be confirmed. */
-    private record Confirmed(Object attempt, @Nullable Refusal refusal) implements Command {}
+    private record Confirmed(Object attempt, @Nullable EtcdError refusal) implements Command {}
 
     /** Everything that may concern this keep-alive is applied now; or the refusal if that could not be confirmed. */
-    private record RenewalSure(Renewal renewal, @Nullable Refusal refusal) implements Command {}
+    private record RenewalSure(
+            PendingKeepAlive renewal, @Nullable EtcdError refusal) implements Command {}
 
     private record TimeToLiveSure(
-            TimeToLive request, @Nullable Refusal refusal) implements Command {}
+            TimeToLive request, @Nullable EtcdError refusal) implements Command {}
 
     /** The recorded remaining life of this lease is cleared, or could not be. */
-    private record CheckpointCleared(Lease lease, Renewal renewal, Outcome outcome) implements Command {}
+    private record CheckpointCleared(TrackedLease lease, PendingKeepAlive renewal, Outcome outcome)
+            implements Command {}
 
-    private record RevokeEnded(Lease lease, Outcome outcome) implements Command {}
+    private record RevokeEnded(TrackedLease lease, Outcome outcome) implements Command {}
 
     /** The list of leases was sent to the callers that waited for it. */
     private enum Listed implements Command {
@@ -96,13 +98,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private static final int MAX_REVOKING = 100;
     private static final int MAX_WAITING = 10_000;
 
-    private final Reads member;
+    private final ReadApi member;
     private final LessorSettings settings;
     private final MemberMetrics metrics;
     private final Clock time;
     private final LeaseListings listings;
-    private final LeaseAnswers answers;
-    private final Consensus consensus;
+    private final LeaseResponses answers;
+    private final LeaseProposer consensus;
     private final long originNanos;
 
     /** The term in which this actor was restarted as leader, or zero. Its earlier commands may not be applied yet. */
@@ -111,7 +113,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     /** Zero unless this member leads. */
     private long leadingTerm;
     /** Null unless this member leads and has confirmed it once. */
-    private @Nullable LeaseClock clock;
+    private @Nullable LeaseExpiryQueue clock;
     /** True if leadership was confirmed and this process has not stalled since (spec L-13). */
     private boolean confirmed;
 
@@ -125,7 +127,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final Deque<Question> parked = new ArrayDeque<>();
 
     /** LeaseLeases callers that wait for the next list. One list is built at a time, and its callers share it. */
-    private final List<Reply> listCallers = new ArrayList<>();
+    private final List<ResponseCallback> listCallers = new ArrayList<>();
 
     private boolean listing;
 
@@ -136,7 +138,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private int waiting;
 
     public static Behavior<Command> create(
-            Proposals log, Reads member, LessorSettings settings, Clock clock, MemberMetrics metrics) {
+            ProposalApi log, ReadApi member, LessorSettings settings, Clock clock, MemberMetrics metrics) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new Lessor(context, timers, log, member, settings, clock, metrics)));
     }
@@ -144,8 +146,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private Lessor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Proposals log,
-            Reads member,
+            ProposalApi log,
+            ReadApi member,
             LessorSettings settings,
             Clock time,
             MemberMetrics metrics) {
@@ -155,8 +157,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.time = time;
         this.metrics = metrics;
         this.listings = new LeaseListings(member);
-        this.answers = new LeaseAnswers(member, listings);
-        this.consensus = new Consensus(log, member, context.getSelf());
+        this.answers = new LeaseResponses(member, listings);
+        this.consensus = new LeaseProposer(log, member, context.getSelf());
         this.originNanos = time.nanoTime();
         // Fixed delay: after a pause of the process one round is enough.
         timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.tick());
@@ -174,7 +176,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                 case Promoted promoted -> onPromoted(promoted.term());
                 case Demoted demoted -> onDemoted();
                 case KeepAlive keepAlive ->
-                    whenLeading(keepAlive, () -> renew(new Renewal(keepAlive, answers.storeRevision(), false)));
+                    whenLeading(
+                            keepAlive, () -> renew(new PendingKeepAlive(keepAlive, answers.storeRevision(), false)));
                 case TimeToLive request -> whenLeading(request, () -> tell(request, false));
                 case Leases request -> onLeases(request.reply());
                 case Listed listed -> onListed();
@@ -187,14 +190,14 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             }
         } catch (RuntimeException e) {
             var waiting = asked(message);
-            if (waiting != null) waiting.done(Outcome.refused(Refusal.STOPPED));
+            if (waiting != null) waiting.done(Outcome.refused(EtcdError.STOPPED));
             throw e;
         }
         return this;
     }
 
     /** The reply to refuse if handling this message fails, because it is not kept anywhere else yet; null if there is none. */
-    private static @Nullable Reply asked(Command message) {
+    private static @Nullable ResponseCallback asked(Command message) {
         return switch (message) {
             case Question question -> question.reply();
             case Leases leases -> leases.reply();
@@ -208,9 +211,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
-            parked.forEach(request -> refuse(request, Refusal.STOPPED));
-            listCallers.forEach(reply -> reply.done(Outcome.refused(Refusal.STOPPED)));
-            takeWaiters().forEach(renewal -> renewal.reply().done(Outcome.refused(Refusal.STOPPED)));
+            parked.forEach(request -> refuse(request, EtcdError.STOPPED));
+            listCallers.forEach(reply -> reply.done(Outcome.refused(EtcdError.STOPPED)));
+            takeWaiters().forEach(renewal -> renewal.reply().done(Outcome.refused(EtcdError.STOPPED)));
             return this;
         }
         return Behaviors.unhandled();
@@ -240,7 +243,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** Spec L-12: the keep-alives that waited for the revocation are answered now. */
-    private void gone(LeaseClock leases, long leaseId) {
+    private void gone(LeaseExpiryQueue leases, long leaseId) {
         var lease = leases.remove(leaseId);
         if (lease == null) return;
         waiting -= lease.waiters.size();
@@ -262,12 +265,12 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         confirming = false;
         var waiters = takeWaiters();
         clock = null;
-        waiters.forEach(renewal -> refuse(renewal.asked(), Refusal.LEADER_CHANGED));
-        unpark(request -> refuse(request, Refusal.LEADER_CHANGED));
+        waiters.forEach(renewal -> refuse(renewal.asked(), EtcdError.LEADER_CHANGED));
+        unpark(request -> refuse(request, EtcdError.LEADER_CHANGED));
     }
 
-    private List<Renewal> takeWaiters() {
-        var waiters = new ArrayList<Renewal>(waiting);
+    private List<PendingKeepAlive> takeWaiters() {
+        var waiters = new ArrayList<PendingKeepAlive>(waiting);
         if (clock != null && waiting > 0) clock.all().forEach(lease -> waiters.addAll(lease.waiters));
         waiting = 0;
         return waiters;
@@ -290,13 +293,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         confirming = false;
         if (confirmation.refusal() != null) {
             // The next tick asks again.
-            unpark(request -> refuse(request, Refusal.NOT_PRIMARY_LESSOR));
+            unpark(request -> refuse(request, EtcdError.NOT_PRIMARY_LESSOR));
             return;
         }
         confirmed = true;
         lastHeardMillis = now();
         if (clock == null) {
-            clock = LeaseClock.promoted(
+            clock = LeaseExpiryQueue.promoted(
                     member.state().leases().all(),
                     now(),
                     settings.electionTimeoutMillis(),
@@ -317,13 +320,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void whenLeading(Question request, Runnable action) {
         boolean promotionIsOnItsWay = leadingTerm == 0 && member.status().isLeader();
         if (leadingTerm == 0 && !promotionIsOnItsWay) {
-            refuse(request, Refusal.NOT_LEADER);
+            refuse(request, EtcdError.NOT_LEADER);
             return;
         }
         noticeStall();
         if (confirmed) action.run();
         else if (parked.size() < MAX_WAITING) parked.add(request);
-        else refuse(request, Refusal.TOO_MANY_REQUESTS);
+        else refuse(request, EtcdError.TOO_MANY_REQUESTS);
     }
 
     /**
@@ -339,7 +342,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void onTick() {
         if (leadingTerm == 0) {
             // The promotion that these requests waited for did not come.
-            if (!member.status().isLeader()) unpark(request -> refuse(request, Refusal.LEADER_CHANGED));
+            if (!member.status().isLeader()) unpark(request -> refuse(request, EtcdError.LEADER_CHANGED));
             return;
         }
         noticeStall();
@@ -351,7 +354,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         lookAfter(leases);
     }
 
-    private void lookAfter(LeaseClock leases) {
+    private void lookAfter(LeaseExpiryQueue leases) {
         revokeExpired(leases);
         var checkpoints = leases.takeCheckpoints(now(), CHECKPOINTS_PER_ROUND); // spec L-7
         if (!checkpoints.isEmpty()) consensus.checkpoint(leadingTerm, checkpoints);
@@ -360,7 +363,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     // ---- expiry (spec L-5)
 
     /** Proposes revocations up to the limit; each one that ends makes room for the next. */
-    private void revokeExpired(LeaseClock leases) {
+    private void revokeExpired(LeaseExpiryQueue leases) {
         for (var lease : leases.takeExpired(now(), MAX_REVOKING - revoking)) {
             revoking++;
             consensus.revoke(leadingTerm, lease, outcome -> new RevokeEnded(lease, outcome));
@@ -379,7 +382,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                 // Changed removes the lease as well; if it does not come, the revocation is tried again.
                 case Outcome.Ok ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
                 case Outcome.Refused refused
-                when refused.refusal() == Refusal.LEASE_NOT_FOUND -> gone(leases, lease.id);
+                when refused.refusal() == EtcdError.LEASE_NOT_FOUND -> gone(leases, lease.id);
                 case Outcome.Refused refused ->
                     leases.retry(lease, now() + settings.tick().toMillis());
             }
@@ -389,10 +392,10 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     // ---- keep-alive
 
-    private void renew(Renewal renewal) {
+    private void renew(PendingKeepAlive renewal) {
         var leases = clock;
         if (leases == null) {
-            refuse(renewal.asked(), Refusal.LEADER_CHANGED);
+            refuse(renewal.asked(), EtcdError.LEADER_CHANGED);
             return;
         }
         var lease = findApplied(leases, renewal.leaseId());
@@ -426,14 +429,14 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** Null also for a lease whose revocation is applied but whose {@link Changed} has not come yet. */
-    private @Nullable Lease findApplied(LeaseClock leases, long leaseId) {
+    private @Nullable TrackedLease findApplied(LeaseExpiryQueue leases, long leaseId) {
         return member.state().leases().find(leaseId) == null ? null : leases.find(leaseId);
     }
 
     /** Spec L-12. */
-    private void awaitRevocation(Lease lease, Renewal renewal) {
+    private void awaitRevocation(TrackedLease lease, PendingKeepAlive renewal) {
         if (waiting >= MAX_WAITING) {
-            renewal.reply().done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+            renewal.reply().done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         waiting++;
@@ -444,7 +447,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
      * Clears the recorded remaining life before the client gets its answer: otherwise the next leader would end the renewed
      * lease too early.
      */
-    private void clearCheckpoint(Lease lease, Renewal renewal) {
+    private void clearCheckpoint(TrackedLease lease, PendingKeepAlive renewal) {
         lease.clearsInFlight++;
         consensus.clearCheckpoint(leadingTerm, lease, outcome -> new CheckpointCleared(lease, renewal, outcome));
     }
@@ -480,7 +483,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private void tell(TimeToLive request, boolean sure) {
         var leases = clock;
         if (leases == null) {
-            refuse(request, Refusal.LEADER_CHANGED);
+            refuse(request, EtcdError.LEADER_CHANGED);
             return;
         }
         var lease = findApplied(leases, request.leaseId());
@@ -499,9 +502,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         tell(sure.request(), true);
     }
 
-    private void onLeases(Reply reply) {
+    private void onLeases(ResponseCallback reply) {
         if (listCallers.size() < MAX_WAITING) listCallers.add(reply);
-        else reply.done(Outcome.refused(Refusal.TOO_MANY_REQUESTS));
+        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
         if (!listing) listLeases();
     }
 
@@ -530,7 +533,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         return (time.nanoTime() - originNanos) / 1_000_000;
     }
 
-    private static void refuse(Question request, Refusal refusal) {
+    private static void refuse(Question request, EtcdError refusal) {
         request.reply().done(Outcome.refused(refusal));
     }
 }

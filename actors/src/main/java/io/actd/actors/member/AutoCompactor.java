@@ -1,10 +1,10 @@
 package io.actd.actors.member;
 
+import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
-import io.actd.actors.member.MemberConfig.AutoCompaction;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import java.time.Duration;
@@ -105,14 +105,15 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
                 .setCompaction(CompactionRequest.newBuilder().setRevision(revision))
                 .build();
         var self = getContext().getSelf();
-        member.propose(io.actd.persistence.state.Command.of(request), outcome -> self.tell(new Ended(revision, outcome)));
+        member.propose(
+                io.actd.persistence.state.Command.of(request), outcome -> self.tell(new Ended(revision, outcome)));
     }
 
     private void onEnded(Ended ended) {
         proposed = false;
         // COMPACTED: the store is compacted as far already.
         boolean done =
-                ended.outcome() instanceof Outcome.Ok || ended.outcome().equals(Outcome.refused(Refusal.COMPACTED));
+                ended.outcome() instanceof Outcome.Ok || ended.outcome().equals(Outcome.refused(EtcdError.COMPACTED));
         if (done) compactedTo = ended.revision();
         schedule.ended(done);
         var log = getContext().getLog();

@@ -1,14 +1,14 @@
 package io.actd.actors.member;
 
-import io.actd.actors.applier.PendingReplies;
-import io.actd.actors.applier.StoreKeeper;
-import io.actd.actors.api.Connections;
 import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.PeerConnections;
 import io.actd.actors.api.RaftStatus;
-import io.actd.persistence.environment.Environment;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerNetwork;
-import io.actd.protocol.Outcome;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.wal.WalExtension;
+import io.actd.protocol.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a child ends, the member ends, and the process with it. A member that cannot trust its disk or its own rules must
  * stop, and a member that has lost an actor must not look healthy. Actors that can begin anew are restarted instead
- * ({@link io.actd.actors.supervision.Supervised}).
+ * ({@link io.actd.actors.supervision.Supervision}).
  */
 public final class Member {
     /** Proposals waiting to be applied, beyond which commands are refused (spec OP-90 bounds the rest). */
@@ -81,15 +81,15 @@ public final class Member {
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private final MemberConfig config;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final Consumer<MemberApi> onOpened;
     private final CompletableFuture<MemberApi> ready;
-    private final PendingReplies pending;
+    private final PendingResponses pending;
     private final Executor blocking;
-    private final MemberDoor door;
+    private final MemberFacade door;
     private @Nullable MemberFiles files;
     private final List<ActorRef<Done>> stoppers = new ArrayList<>();
-    private MemberEnd end = MemberEnd.STOPPED;
+    private ExitReason end = ExitReason.STOPPED;
     private boolean removed;
     private Runnable goodbye = () -> {};
 
@@ -99,7 +99,7 @@ public final class Member {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             MemberConfig config,
-            MemberParts parts,
+            MemberDependencies parts,
             Consumer<MemberApi> onOpened,
             CompletableFuture<MemberApi> ready) {
         this.context = context;
@@ -108,13 +108,13 @@ public final class Member {
         this.parts = parts;
         this.onOpened = onOpened;
         this.ready = ready;
-        this.blocking = context.getSystem().dispatchers().lookup(StoreKeeper.dispatcher());
+        this.blocking = context.getSystem().dispatchers().lookup(StoreFlusher.dispatcher());
         var environment = parts.environment();
-        this.pending = new PendingReplies(MAX_PENDING_REPLIES, environment.memory());
-        var connections =
-                new Connections(environment.clock(), config.electionTimeout().multipliedBy(SILENT_ELECTIONS));
+        this.pending = new PendingResponses(MAX_PENDING_REPLIES, environment.memory());
+        var connections = new PeerConnections(
+                environment.clock(), config.electionTimeout().multipliedBy(SILENT_ELECTIONS));
         var dispatchers = context.getSystem().dispatchers();
-        this.door = new MemberDoor(config, environment, pending, dispatchers, connections, parts.metrics());
+        this.door = new MemberFacade(config, environment, pending, dispatchers, connections, parts.metrics());
     }
 
     /**
@@ -126,38 +126,42 @@ public final class Member {
      *     why it cannot start, {@link MemberRemovedException} among them
      */
     public static Behavior<Command> create(
-            MemberConfig config, MemberParts parts, Consumer<MemberApi> onOpened, CompletableFuture<MemberApi> ready) {
+            MemberConfig config,
+            MemberDependencies parts,
+            Consumer<MemberApi> onOpened,
+            CompletableFuture<MemberApi> ready) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new Member(context, timers, config, parts, onOpened, ready).opening()));
     }
 
     /**
-     * As {@link #create(MemberConfig, MemberParts, Consumer, CompletableFuture)}, for callers that only need the ready member.
+     * As {@link #create(MemberConfig, MemberDependencies, Consumer, CompletableFuture)}, for callers that only need the ready member.
      */
-    public static Behavior<Command> create(MemberConfig config, MemberParts parts, CompletableFuture<MemberApi> ready) {
+    public static Behavior<Command> create(
+            MemberConfig config, MemberDependencies parts, CompletableFuture<MemberApi> ready) {
         return create(config, parts, opened -> {}, ready);
     }
 
-    /** As {@link #create(MemberConfig, MemberParts, CompletableFuture)}, for a cluster of one member. */
+    /** As {@link #create(MemberConfig, MemberDependencies, CompletableFuture)}, for a cluster of one member. */
     public static Behavior<Command> create(
             MemberConfig config, Environment environment, MemberMetrics metrics, CompletableFuture<MemberApi> ready) {
-        return create(config, MemberParts.alone(environment, metrics), ready);
+        return create(config, MemberDependencies.alone(environment, metrics), ready);
     }
 
     /** As {@link #create(MemberConfig, Environment, MemberMetrics, CompletableFuture)}, with other storage settings. */
     public static Behavior<Command> create(
             MemberConfig config,
             Environment environment,
-            Storage storage,
+            StorageSettings storage,
             MemberMetrics metrics,
             CompletableFuture<MemberApi> ready) {
-        return create(config, new MemberParts(environment, storage, PeerNetwork.NONE, metrics), ready);
+        return create(config, new MemberDependencies(environment, storage, PeerNetwork.NONE, metrics), ready);
     }
 
     // ---- starting
 
     private Behavior<Command> opening() {
-        var options = LogOptions.of(config, parts, blocking);
+        var options = MemberWalOptions.of(config, parts, blocking);
         var opened = CompletableFuture.supplyAsync(
                 () -> MemberFiles.open(
                         config, parts.environment(), parts.storage().engine(), options, door::header),
@@ -199,7 +203,7 @@ public final class Member {
         return running(actors);
     }
 
-    private static MemberActors.Listener listener(MemberDoor door, ActorRef<Command> self) {
+    private static MemberActors.Listener listener(MemberFacade door, ActorRef<Command> self) {
         return new MemberActors.Listener() {
             @Override
             public void onStatus(RaftStatus status) {
@@ -263,7 +267,7 @@ public final class Member {
             return Behaviors.same();
         }
         var reason = new IllegalStateException("found data inconsistency with peers");
-        end = MemberEnd.FAILED;
+        end = ExitReason.FAILED;
         door.failed(reason);
         ready.completeExceptionally(reason);
         return stopParts();
@@ -276,7 +280,7 @@ public final class Member {
         if (removed) return Behaviors.same();
         removed = true;
         if (isReplaced()) return onReplaced();
-        end = MemberEnd.REMOVED;
+        end = ExitReason.REMOVED;
         var reason = new MemberRemovedException();
         context.getLog().atError().addKeyValue("error", reason.getMessage()).log("server error");
         context.getLog()
@@ -297,7 +301,7 @@ public final class Member {
 
     /** Ends as failed, not as removed: the process can start again and take part with an empty disk. */
     private Behavior<Command> onReplaced() {
-        end = MemberEnd.FAILED;
+        end = ExitReason.FAILED;
         var reason = new MemberReplacedException();
         context.getLog().error("the member can not go on", reason);
         door.failed(reason);
@@ -372,7 +376,7 @@ public final class Member {
         context.getLog().error("the member can not go on", failure);
         door.close();
         door.failed(failure);
-        end = MemberEnd.FAILED;
+        end = ExitReason.FAILED;
         ready.completeExceptionally(failure);
         // Pekko would unwatch them in random order, and no simulation could be repeated.
         for (var child : context.getChildren()) context.unwatch(child);

@@ -1,27 +1,27 @@
 package io.actd.actors.member;
 
-import io.actd.actors.applier.PendingReplies;
-import io.actd.actors.applier.Readers;
-import io.actd.actors.applier.StoreKeeper;
-import io.actd.actors.corruption.CorruptionWatch;
 import io.actd.actors.api.RaftStatus;
-import io.actd.persistence.environment.Memory.Holder;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.ReadExecutor;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.corruption.CorruptionChecker;
 import io.actd.actors.lease.Lessor;
 import io.actd.actors.lease.LessorSettings;
-import io.actd.actors.wal.LogReader;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.protocol.ServerVersion;
-import io.actd.raft.RaftConfig;
-import io.actd.actors.role.NodeParts;
 import io.actd.actors.role.RaftNode;
+import io.actd.actors.role.RaftNodeDependencies;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSettings;
 import io.actd.actors.snapshot.SnapshotSource;
-import io.actd.actors.supervision.Supervised;
+import io.actd.actors.supervision.Supervision;
+import io.actd.actors.wal.WalReader;
 import io.actd.actors.watch.WatchHub;
 import io.actd.actors.watch.WatchSettings;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.RaftConfig;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -54,30 +54,30 @@ final class MemberActors {
 
     private final ActorContext<?> context;
     private final MemberConfig config;
-    private final MemberParts parts;
+    private final MemberDependencies parts;
     private final MemberFiles files;
-    private final MemberDoor door;
-    private final PendingReplies pending;
+    private final MemberFacade door;
+    private final PendingResponses pending;
     private final PeerIdentity identity;
     private final PeerTransport peers;
-    private final Roster roster;
+    private final PeerListUpdater roster;
     private final ActorRef<WatchHub.Command> watchHub;
-    private final ActorRef<Forwarder.Command> forwarder;
+    private final ActorRef<LeaderForwarder.Command> forwarder;
     private final ActorRef<Lessor.Command> lessor;
-    private final ActorRef<StoreKeeper.Command> keeper;
+    private final ActorRef<StoreFlusher.Command> keeper;
     private final ActorRef<SnapshotReceiver.Command> receiver;
-    private final ActorRef<LogReader.Read> logReader;
-    private final ActorRef<Publisher.Command> publisher;
-    private final ActorRef<CorruptionWatch.Command> corruptionWatch;
+    private final ActorRef<WalReader.Read> logReader;
+    private final ActorRef<AttributePublisher.Command> publisher;
+    private final ActorRef<CorruptionChecker.Command> corruptionWatch;
 
     /** Starts all actors; afterwards the door can be used. */
     MemberActors(
             ActorContext<?> context,
             MemberConfig config,
-            MemberParts parts,
+            MemberDependencies parts,
             MemberFiles files,
-            MemberDoor door,
-            PendingReplies pending,
+            MemberFacade door,
+            PendingResponses pending,
             Listener listener) {
         this.context = context;
         this.config = config;
@@ -90,29 +90,32 @@ final class MemberActors {
         var environment = parts.environment();
         var metrics = parts.metrics();
         var versions = new PeerVersions();
-        var routes = new PeerRoutes(door.connections(), versions);
+        var routes = new PeerMessageRouter(door.connections(), versions);
         this.peers = parts.network().open(context, identity, routes);
-        this.roster = new Roster(config, files.state().members(), peers, door.connections(), listener::onRemoved);
+        this.roster =
+                new PeerListUpdater(config, files.state().members(), peers, door.connections(), listener::onRemoved);
         this.watchHub = restarted(WatchHub.create(door, watching(), metrics), "watch-hub");
         this.lessor = restarted(Lessor.create(door, door, leasing(), environment.clock(), metrics), "lessor");
-        this.forwarder = restarted(Forwarder.create(door, lessor, peers, config, environment.clock()), "forwarder");
+        this.forwarder =
+                restarted(LeaderForwarder.create(door, lessor, peers, config, environment.clock()), "forwarder");
         restarted(AutoCompactor.create(door, config, environment), "auto-compactor");
-        this.keeper = vital(storeKeeper(), "store-keeper", StoreKeeper.dispatcher());
+        this.keeper = vital(storeKeeper(), "store-keeper", StoreFlusher.dispatcher());
         this.receiver = vital(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
-        this.logReader = vital(LogReader.create(files.wal()), "log-reader", LogReader.dispatcher());
+        this.logReader = vital(WalReader.create(files.wal()), "log-reader", WalReader.dispatcher());
         var raftNode = vital(RaftNode.create(nodeParts(listener)), "raft-node", Props.empty());
-        door.attach(new MemberDoor.Rooms(raftNode, watchHub, lessor, keeper, forwarder));
+        door.attach(new MemberFacade.Rooms(raftNode, watchHub, lessor, keeper, forwarder));
         this.corruptionWatch = context.spawn(
-                Supervised.restarted(corruptionWatch(raftNode), environment.failpoints()),
+                Supervision.restarted(corruptionWatch(raftNode), environment.failpoints()),
                 "corruption-watch",
-                CorruptionWatch.dispatcher());
-        routes.attach(new PeerRoutes.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
-        var spaceWatch = SpaceWatch.create(door, config, environment.disk());
+                CorruptionChecker.dispatcher());
+        routes.attach(new PeerMessageRouter.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
+        var spaceWatch = SpaceMonitor.create(door, config, environment.disk());
         context.spawn(
-                Supervised.on(spaceWatch, environment.failpoints(), SpaceWatch.ON_FAILURE),
+                Supervision.on(spaceWatch, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-watch",
-                StoreKeeper.dispatcher());
-        this.publisher = restarted(Publisher.create(door, versions, config, listener::onPublished), "publisher");
+                StoreFlusher.dispatcher());
+        this.publisher =
+                restarted(AttributePublisher.create(door, versions, config, listener::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
@@ -128,17 +131,17 @@ final class MemberActors {
     }
 
     private <T> ActorRef<T> restarted(Behavior<T> behavior, String name) {
-        return context.spawn(Supervised.restarted(behavior, parts.environment().failpoints()), name);
+        return context.spawn(Supervision.restarted(behavior, parts.environment().failpoints()), name);
     }
 
     private <T> ActorRef<T> vital(Behavior<T> behavior, String name, Props props) {
-        return context.spawn(Supervised.vital(behavior, parts.environment().failpoints()), name, props);
+        return context.spawn(Supervision.vital(behavior, parts.environment().failpoints()), name, props);
     }
 
-    private Behavior<StoreKeeper.Command> storeKeeper() {
-        var pace = new StoreKeeper.Pace(config.compactionBatchRows(), config.compactionPause());
-        var stores = new StoreKeeper.Files(files.state(), files.stores(), files.storeName());
-        return StoreKeeper.create(stores, pace, parts.environment().clock(), parts.metrics());
+    private Behavior<StoreFlusher.Command> storeKeeper() {
+        var pace = new StoreFlusher.Pace(config.compactionBatchRows(), config.compactionPause());
+        var stores = new StoreFlusher.Files(files.state(), files.stores(), files.storeName());
+        return StoreFlusher.create(stores, pace, parts.environment().clock(), parts.metrics());
     }
 
     private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
@@ -152,19 +155,19 @@ final class MemberActors {
                 parts.metrics().snapshots()));
     }
 
-    private Behavior<CorruptionWatch.Command> corruptionWatch(ActorRef<RaftNode.Command> raftNode) {
-        return CorruptionWatch.create(new CorruptionWatch.Parts(
+    private Behavior<CorruptionChecker.Command> corruptionWatch(ActorRef<RaftNode.Command> raftNode) {
+        return CorruptionChecker.create(new CorruptionChecker.Parts(
                 door, door, door, peers, raftNode, receiver, parts.environment().clock(), config.corruptionChecks()));
     }
 
-    private NodeParts nodeParts(Listener listener) {
+    private RaftNodeDependencies nodeParts(Listener listener) {
         var state = files.state();
-        return new NodeParts(
+        return new RaftNodeDependencies(
                 raftConfig(),
                 parts.environment(),
                 state,
                 pending,
-                new Readers(context.getSystem().executionContext()),
+                new ReadExecutor(context.getSystem().executionContext()),
                 peers,
                 door.connections(),
                 ServerVersion.parse(config.serverVersion()),
@@ -193,7 +196,7 @@ final class MemberActors {
     private RaftConfig raftConfig() {
         var defaults = RaftConfig.of(identity.memberId());
         var memory = parts.environment().memory();
-        long proposals = memory.of(Holder.PROPOSALS).limitBytes();
+        long proposals = memory.of(Budget.PROPOSALS).limitBytes();
         return new RaftConfig(
                 identity.memberId(),
                 Math.toIntExact(
@@ -202,10 +205,10 @@ final class MemberActors {
                 config.preVote(),
                 defaults.checkQuorum(),
                 defaults.maxInflightMessages(),
-                Math.min(defaults.maxInflightBytes(), memory.of(Holder.PEERS).limitBytes() / PEERS_AT_ONCE),
+                Math.min(defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / PEERS_AT_ONCE),
                 defaults.maxMessageBytes(),
                 proposals,
-                memory.of(Holder.LOG).limitBytes() + memory.of(Holder.STORE).limitBytes() + proposals);
+                memory.of(Budget.LOG).limitBytes() + memory.of(Budget.STORE).limitBytes() + proposals);
     }
 
     /** Tells the other members that this one stops; nothing may be sent after it. */
@@ -222,14 +225,14 @@ final class MemberActors {
         return roster.ownPeerUrls();
     }
 
-    /** Compares the store with those of the other members; see {@link CorruptionWatch.CheckBeforeServing}. */
+    /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
     void checkStore(Consumer<Boolean> whenDone) {
-        corruptionWatch.tell(new CorruptionWatch.CheckBeforeServing(whenDone));
+        corruptionWatch.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
     }
 
     /** Tells the actors that need a leader that another member leads, or none. */
     void leaderChanged() {
-        forwarder.tell(Forwarder.LeaderChanged.INSTANCE);
-        publisher.tell(Publisher.LeaderChanged.INSTANCE);
+        forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
+        publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);
     }
 }

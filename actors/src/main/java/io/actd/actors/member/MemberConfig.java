@@ -1,6 +1,6 @@
 package io.actd.actors.member;
 
-import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +56,7 @@ public record MemberConfig(
         AutoCompaction autoCompaction,
         Reconfiguration reconfiguration,
         String serverVersion,
-        CorruptionChecks corruptionChecks) {
+        CorruptionCheckSettings corruptionChecks) {
     /** How a member begins. */
     public enum Start {
         /** With the other initial members, all with the same first entries in their logs (spec FM-20). */

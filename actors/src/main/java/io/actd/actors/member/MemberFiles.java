@@ -1,19 +1,19 @@
 package io.actd.actors.member;
 
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.Engine;
-import io.actd.persistence.snapshot.StoreDirectories;
-import io.actd.persistence.environment.Environment;
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.identity.History;
-import io.actd.raft.invariant.Invariant;
-import io.actd.protocol.ServerVersion;
-import io.actd.raft.MemoryLost;
-import io.actd.persistence.state.Headers;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.state.ResponseHeaders;
 import io.actd.persistence.state.StateMachine;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalOptions;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.LogRollbackException;
+import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -32,7 +32,11 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
      * try again, and log and store are locked while they are open.
      */
     static MemberFiles open(
-            MemberConfig config, Environment environment, Engine engine, WalOptions options, Headers headers) {
+            MemberConfig config,
+            Environment environment,
+            BackendFactory engine,
+            WalOptions options,
+            ResponseHeaders headers) {
         var disk = environment.disk();
         var snapDir = config.dataDir().resolve("member").resolve("snap");
         try {
@@ -44,7 +48,7 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
         var identity = DiskIdentity.of(environment, config.walDir());
         var wal = restart
                 ? Wal.open(environment, config.walDir(), options)
-                : Bootstrap.createLog(config, environment, options);
+                : WalBootstrap.createLog(config, environment, options);
         Backend backend = null;
         try {
             if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
@@ -58,10 +62,11 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
             if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
                 // New history first: if the process ends here, the other members are ignored and the next start
                 // continues.
-                var alone = History.forced(
+                var alone = Incarnation.forced(
                         environment.random().nextLong(), environment.clock().epochMillis());
                 identity = identity.begin(alone, environment, config.walDir());
-                ForcedCluster.of(config.self().getID(), wal.recovered(), state).write(wal);
+                ForceNewCluster.of(config.self().getID(), wal.recovered(), state)
+                        .write(wal);
                 wal.close();
                 wal = Wal.open(environment, config.walDir(), options);
             }
@@ -75,7 +80,7 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
     }
 
     private static StateMachine load(
-            MemberConfig config, Environment environment, Backend store, Headers headers, long lastIndex) {
+            MemberConfig config, Environment environment, Backend store, ResponseHeaders headers, long lastIndex) {
         var options = new StateMachine.Options(
                 config.self().getID(),
                 config.clusterId(),
@@ -86,7 +91,7 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
         var state =
                 StateMachine.open(new BufferedBackend(store, environment.failpoints()), environment, options, headers);
         if (lastIndex >= state.appliedIndex()) return state;
-        throw new MemoryLost("the log in " + config.walDir() + " ends at entry " + lastIndex
+        throw new LogRollbackException("the log in " + config.walDir() + " ends at entry " + lastIndex
                 + ", but the store holds entry " + state.appliedIndex() + ": synced records of the log are missing");
     }
 

@@ -1,8 +1,8 @@
 package io.actd.actors.member;
 
-import io.actd.actors.api.Connections;
 import io.actd.actors.api.MemberChange;
-import io.actd.protocol.Refusal;
+import io.actd.actors.api.PeerConnections;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Member;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,16 +19,16 @@ final class ReconfigurationChecks {
     private static final long HEALTHY_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final long self;
-    private final Connections connections;
+    private final PeerConnections connections;
 
-    ReconfigurationChecks(long self, Connections connections) {
+    ReconfigurationChecks(long self, PeerConnections connections) {
         this.self = self;
         this.connections = connections;
     }
 
     /** Null if the change may be proposed. */
     @Nullable
-    Refusal check(MemberChange change, List<Member> members) {
+    EtcdError check(MemberChange change, List<Member> members) {
         var voters = members.stream().filter(member -> !member.getIsLearner()).toList();
         return switch (change) {
             case MemberChange.Add add -> add(voters, add.member().getIsLearner());
@@ -37,31 +37,33 @@ final class ReconfigurationChecks {
             case MemberChange.Update update -> null;
             case MemberChange.Bind bind -> null;
             // The lost member can not vote anyway. If the others are too few, they can not commit the change.
-            case MemberChange.Replace replace -> connections.isConnected(replace.memberId()) ? Refusal.UNHEALTHY : null;
+            case MemberChange.Replace replace ->
+                connections.isConnected(replace.memberId()) ? EtcdError.UNHEALTHY : null;
         };
     }
 
     /** Spec M-7 a, b: the new member is counted as down. */
-    private @Nullable Refusal add(List<Member> voters, boolean learner) {
+    private @Nullable EtcdError add(List<Member> voters, boolean learner) {
         int quorum = quorum(voters.size() + 1);
         boolean alone = voters.size() == 1;
-        if (!learner && started(voters) < quorum && !(alone && started(voters) == 1)) return Refusal.NOT_ENOUGH_STARTED;
-        return alone || healthy(voters) >= quorum ? null : Refusal.UNHEALTHY;
+        if (!learner && started(voters) < quorum && !(alone && started(voters) == 1))
+            return EtcdError.NOT_ENOUGH_STARTED;
+        return alone || healthy(voters) >= quorum ? null : EtcdError.UNHEALTHY;
     }
 
     /** Spec M-7 c to e: a voter that is not connected may go, even if others are unhealthy. */
-    private @Nullable Refusal remove(long memberId, List<Member> members, List<Member> voters) {
+    private @Nullable EtcdError remove(long memberId, List<Member> members, List<Member> voters) {
         boolean learner = members.stream().anyMatch(member -> member.getID() == memberId && member.getIsLearner());
         if (learner) return null;
         var rest = voters.stream().filter(member -> member.getID() != memberId).toList();
-        if (rest.isEmpty() || started(rest) < quorum(rest.size())) return Refusal.NOT_ENOUGH_STARTED;
+        if (rest.isEmpty() || started(rest) < quorum(rest.size())) return EtcdError.NOT_ENOUGH_STARTED;
         if (memberId != self && !connections.isConnected(memberId)) return null;
-        return healthy(voters) - 1 >= quorum(voters.size() - 1) ? null : Refusal.UNHEALTHY;
+        return healthy(voters) - 1 >= quorum(voters.size() - 1) ? null : EtcdError.UNHEALTHY;
     }
 
     /** Spec M-7 f. */
-    private static @Nullable Refusal promote(List<Member> voters) {
-        return 1 + started(voters) >= quorum(voters.size() + 1) ? null : Refusal.NOT_ENOUGH_STARTED;
+    private static @Nullable EtcdError promote(List<Member> voters) {
+        return 1 + started(voters) >= quorum(voters.size() + 1) ? null : EtcdError.NOT_ENOUGH_STARTED;
     }
 
     private static int quorum(int voters) {

@@ -2,10 +2,9 @@ package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.raft.invariant.Invariant;
 import io.actd.actors.peer.PeerMessage.LeaderQuestion;
 import io.actd.actors.peer.PeerMessage.LeaderQuestionKind;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
 import io.actd.protocol.peer.PeerProto.Envelope;
@@ -14,7 +13,8 @@ import io.actd.raft.EntryId;
 import io.actd.raft.Membership;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -146,7 +146,7 @@ final class MessageCodec {
         return PeerProto.EntryId.newBuilder().setTerm(id.term()).setIndex(id.index());
     }
 
-    private static PeerProto.SnapshotMetadata.Builder encode(SnapshotMark mark) {
+    private static PeerProto.SnapshotMetadata.Builder encode(SnapshotMetadata mark) {
         return PeerProto.SnapshotMetadata.newBuilder()
                 .setIndex(mark.index())
                 .setTerm(mark.term())
@@ -208,7 +208,7 @@ final class MessageCodec {
             case LEADER_RESPONSE -> {
                 var m = in.getLeaderResponse();
                 yield new PeerMessage.LeaderAnswer(
-                        from, to, m.getId(), m.getResponse(), m.hasError() ? Refusal.of(m.getError()) : null);
+                        from, to, m.getId(), m.getResponse(), m.hasError() ? EtcdError.of(m.getError()) : null);
             }
             case ALIVE -> {
                 var m = in.getAlive();
@@ -270,9 +270,9 @@ final class MessageCodec {
         return new EntryId(id.getTerm(), id.getIndex());
     }
 
-    private static SnapshotMark decode(PeerProto.SnapshotMetadata in) {
+    private static SnapshotMetadata decode(PeerProto.SnapshotMetadata in) {
         var membership = Membership.of(Set.copyOf(in.getVotersList()), Set.copyOf(in.getLearnersList()));
-        return new SnapshotMark(in.getIndex(), in.getTerm(), membership);
+        return new SnapshotMetadata(in.getIndex(), in.getTerm(), membership);
     }
 
     private static Entry.Type type(boolean confChange) {

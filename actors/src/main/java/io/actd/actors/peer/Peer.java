@@ -32,7 +32,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     private static final long LOST_REPORT_INTERVAL_NANOS =
             Duration.ofMillis(200).toNanos();
     /** A process that has been silent for this long may be replaced by one that dials in with its member ID. */
-    private static final long STALE_NANOS = Connection.KEEPALIVE_INTERVAL.toNanos() * 3 / 2;
+    private static final long STALE_NANOS = PeerConnection.KEEPALIVE_INTERVAL.toNanos() * 3 / 2;
 
     sealed interface Command extends DeadLetterSuppression {}
 
@@ -41,31 +41,31 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     record SetUrls(List<PeerUrl> urls) implements Command {}
 
     /** The peer has dialed this member. */
-    record Accepted(Connection connection) implements Command {}
+    record Accepted(PeerConnection connection) implements Command {}
 
     /** Stops the actor, and closes the connections that it dialed. Earlier messages are written first. */
     record Stop(CompletableFuture<Void> stopped) implements Command {}
 
     private record Dial(ChannelType type) implements Command {}
 
-    private record Dialed(Connection connection) implements Command {}
+    private record Dialed(PeerConnection connection) implements Command {}
 
     private record DialFailed(ChannelType type, String error) implements Command {}
 
-    private record Closed(Connection connection) implements Command {}
+    private record Closed(PeerConnection connection) implements Command {}
 
     /** The actor's view of the transport. */
     interface Connector {
-        CompletableFuture<Connection> dial(long memberId, PeerUrl url, ChannelType type);
+        CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type);
 
         /** The actor now sends to this process. */
         void connected(Hello process);
     }
 
     /** An attempt to dial, which may have succeeded. */
-    private record Attempt(PeerUrl url, CompletableFuture<Connection> result) {
+    private record Attempt(PeerUrl url, CompletableFuture<PeerConnection> result) {
         @Nullable
-        Connection connection() {
+        PeerConnection connection() {
             return result.isDone() && !result.isCompletedExceptionally() ? result.join() : null;
         }
 
@@ -107,11 +107,11 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         switch (command) {
             case Send(PeerMessage message) -> split(message).forEach(this::onSend);
             case SetUrls(List<PeerUrl> changed) -> onSetUrls(changed);
-            case Accepted(Connection connection) -> onAccepted(connection);
+            case Accepted(PeerConnection connection) -> onAccepted(connection);
             case Dial(ChannelType type) -> onDial(type);
-            case Dialed(Connection connection) -> add(connection);
+            case Dialed(PeerConnection connection) -> add(connection);
             case DialFailed(ChannelType type, String error) -> onDialFailed(type, error);
-            case Closed(Connection connection) -> onClosed(connection);
+            case Closed(PeerConnection connection) -> onClosed(connection);
             case Stop(CompletableFuture<Void> stopped) -> {
                 onStop(stopped);
                 return Behaviors.stopped();
@@ -151,7 +151,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
             if (!urls.contains(attempt.url())) attempt.abort("its peer URLs have changed");
     }
 
-    private void onAccepted(Connection connection) {
+    private void onAccepted(PeerConnection connection) {
         if (connections()
                 .anyMatch(other ->
                         isOtherProcess(other, connection) && other.isOpen() && other.silentNanos() < STALE_NANOS)) {
@@ -190,7 +190,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         channel(type).drain(message -> unsent(message, error));
     }
 
-    private void add(Connection connection) {
+    private void add(PeerConnection connection) {
         var channel = channel(connection.type);
         connections().filter(other -> isOtherProcess(other, connection)).forEach(other -> {
             other.close("another process has connected with this member ID");
@@ -211,13 +211,13 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         pipeline.flush();
     }
 
-    private void onClosed(Connection connection) {
+    private void onClosed(PeerConnection connection) {
         remove(connection);
         var attempt = attempts.get(connection.type);
         if (attempt != null && attempt.connection() == connection) redial(connection.type);
     }
 
-    private void remove(Connection connection) {
+    private void remove(PeerConnection connection) {
         if (!channel(connection.type).remove(connection)) return;
         peers.listener().lost(id);
         if (connection.type != ChannelType.STREAM) return;
@@ -261,11 +261,11 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         return type == ChannelType.STREAM ? stream : pipeline;
     }
 
-    private Stream<Connection> connections() {
+    private Stream<PeerConnection> connections() {
         return Stream.concat(stream.connections().stream(), pipeline.connections().stream());
     }
 
-    private static boolean isOtherProcess(Connection one, Connection other) {
+    private static boolean isOtherProcess(PeerConnection one, PeerConnection other) {
         return one.remote.getIncarnation() != other.remote.getIncarnation();
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.actors.peer;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import java.util.ArrayDeque;
@@ -25,8 +25,8 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
     final ChannelType type;
     private final int maxMessages;
     private final PeerMetrics metrics;
-    private final Memory.Share memory;
-    private final List<Connection> connections = new ArrayList<>();
+    private final MemoryBudgets.Share memory;
+    private final List<PeerConnection> connections = new ArrayList<>();
     private final Queue<Queued> waiting = new ArrayDeque<>();
 
     // Messages that wait here or in Netty. The event loop decrements these.
@@ -37,20 +37,20 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
         this.type = type;
         this.maxMessages = maxMessages;
         this.metrics = context.metrics();
-        this.memory = context.environment().memory().of(Memory.Holder.PEERS);
+        this.memory = context.environment().memory().of(MemoryBudgets.Budget.PEERS);
     }
 
     /** Oldest first; may contain closed ones. */
-    List<Connection> connections() {
+    List<PeerConnection> connections() {
         return List.copyOf(connections);
     }
 
-    void add(Connection connection) {
+    void add(PeerConnection connection) {
         connections.add(connection);
     }
 
     /** Returns whether it was the oldest, so that messages may have been lost with it. */
-    boolean remove(Connection connection) {
+    boolean remove(PeerConnection connection) {
         boolean oldest = connections.indexOf(connection) == 0;
         connections.remove(connection);
         return oldest;
@@ -58,7 +58,7 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
 
     /** The connection for the next message; null if it has to wait. */
     @Nullable
-    Connection route() {
+    PeerConnection route() {
         for (var connection : connections) if (connection.isOpen()) return connection;
         return null;
     }

@@ -1,11 +1,11 @@
 package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ public sealed interface PeerMessage {
      * @param bytes at most {@link #MAX_CHUNK_BYTES}
      */
     record SnapshotChunk(
-            long from, long to, long transferId, SnapshotMark mark, long seq, boolean last, ByteString bytes)
+            long from, long to, long transferId, SnapshotMetadata mark, long seq, boolean last, ByteString bytes)
             implements PeerMessage {
         public SnapshotChunk {
             if (bytes.size() > MAX_CHUNK_BYTES) throw new IllegalArgumentException("chunk of " + bytes.size());
@@ -145,7 +145,7 @@ public sealed interface PeerMessage {
             long to,
             long questionId,
             ByteString response,
-            @Nullable Refusal refusal) implements PeerMessage {}
+            @Nullable EtcdError refusal) implements PeerMessage {}
 
     /** Messages by which members find a corrupt store and replace it. */
     sealed interface StoreCheck extends PeerMessage {}

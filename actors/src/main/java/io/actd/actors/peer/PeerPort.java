@@ -56,7 +56,7 @@ final class PeerPort {
 
     /**
      * @param relay null if Artery does not run
-     * @param onRequest runs on the event loop; must respond and close, or add a {@link Connection} to the pipeline
+     * @param onRequest runs on the event loop; must respond and close, or add a {@link PeerConnection} to the pipeline
      */
     PeerPort(
             PeerIo io,
@@ -219,7 +219,7 @@ final class PeerPort {
             if (received) throw new DecoderException("unexpected frame");
             received = true;
             onRequest.accept(context.channel(), HandshakeRequest.parseFrom(frame.nioBuffer()));
-            if (context.pipeline().get(Connection.class) == null) return;
+            if (context.pipeline().get(PeerConnection.class) == null) return;
             pending.remove(context.channel());
             context.pipeline().remove(this);
         }

@@ -21,7 +21,7 @@ final class StreamChannel extends PeerChannel {
 
     @Override
     @Nullable
-    Connection route() {
+    PeerConnection route() {
         var own = super.route();
         return own == null && failed ? fallback.route() : own;
     }

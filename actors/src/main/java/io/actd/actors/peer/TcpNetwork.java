@@ -1,5 +1,6 @@
 package io.actd.actors.peer;
 
+import io.actd.actors.supervision.Supervision;
 import io.actd.persistence.environment.Environment;
 import io.actd.protocol.join.ClusterAnswer;
 import io.actd.protocol.join.ClusterQuestion;
@@ -8,7 +9,6 @@ import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
-import io.actd.actors.supervision.Supervised;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
@@ -43,7 +43,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private final long incarnation;
     private final PeerIo io = new PeerIo();
     private final Dialer dialer;
-    private volatile ClusterSight sight = ClusterSight.NONE;
+    private volatile Reachability sight = Reachability.NONE;
     /** Null until the network is {@link #open}. */
     private volatile @Nullable TcpTransport transport;
 
@@ -185,10 +185,10 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
         var system = guardian.getSystem();
         var config = system.settings().config();
-        ActorRef<ClusterView.Command> clusterView = PeerConfig.hasCluster(config)
+        ActorRef<ReachabilityMonitor.Command> clusterView = PeerConfig.hasCluster(config)
                 ? guardian.spawn(
-                        Supervised.resumed(
-                                ClusterView.create(self.memberId(), seen -> sight = seen, listener, metrics),
+                        Supervision.resumed(
+                                ReachabilityMonitor.create(self.memberId(), seen -> sight = seen, listener, metrics),
                                 environment.failpoints()),
                         "cluster-view")
                 : system.ignoreRef();
@@ -209,7 +209,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     }
 
     /** The other members as the Pekko cluster sees them now. */
-    public ClusterSight sight() {
+    public Reachability sight() {
         return sight;
     }
 

@@ -1,11 +1,11 @@
 package io.actd.actors.peer;
 
+import io.actd.actors.supervision.Supervision;
 import io.actd.protocol.peer.PeerProto.ChannelType;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest;
 import io.actd.protocol.peer.PeerProto.HandshakeRequest.OpenChannel;
 import io.actd.protocol.peer.PeerProto.HandshakeResponse;
 import io.actd.protocol.peer.PeerProto.Hello;
-import io.actd.actors.supervision.Supervised;
 import io.netty.channel.Channel;
 import java.util.Collection;
 import java.util.HashSet;
@@ -35,11 +35,11 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
     private final PeerContext context;
     private final ActorSystem<?> system;
     private final Dialer dialer;
-    private final ActorRef<ClusterView.Command> clusterView;
+    private final ActorRef<ReachabilityMonitor.Command> clusterView;
     /** Changed with the lock on {@code this} held, like all that follows. */
     private final Map<Long, ActorRef<Peer.Command>> peers = new ConcurrentHashMap<>();
 
-    private final Set<Connection> accepted = new LinkedHashSet<>();
+    private final Set<PeerConnection> accepted = new LinkedHashSet<>();
     private volatile Hello hello;
     private long spawned;
     private boolean stopped;
@@ -49,7 +49,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
             PeerContext context,
             ActorSystem<?> system,
             Dialer dialer,
-            ActorRef<ClusterView.Command> clusterView) {
+            ActorRef<ReachabilityMonitor.Command> clusterView) {
         this.hello = hello;
         this.context = context;
         this.system = system;
@@ -89,7 +89,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
             else peer.tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
         }
         removed.forEach(this::stop);
-        clusterView.tell(new ClusterView.Members(members));
+        clusterView.tell(new ReachabilityMonitor.Members(members));
     }
 
     @Override
@@ -103,7 +103,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
         if (stopped || id == hello.getMemberId()) return;
         var behavior = Peer.create(id, PeerUrl.parseAll(member.peerUrls()), context, this);
         var peer = system.systemActorOf(
-                Supervised.resumed(behavior, context.environment().failpoints()), "peer-" + ++spawned, Props.empty());
+                Supervision.resumed(behavior, context.environment().failpoints()), "peer-" + ++spawned, Props.empty());
         peers.put(id, peer);
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));
@@ -125,7 +125,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
     /** Takes over a connection whose request has the right history and receiver. Event loop only. */
     synchronized void accept(Channel channel, OpenChannel request) {
         var response = HandshakeResponse.newBuilder().setResponder(hello).build();
-        var connection = Connection.of(channel, request.getSender(), request.getType(), response, context);
+        var connection = PeerConnection.of(channel, request.getSender(), request.getType(), response, context);
         accepted.add(connection);
         connection.onClosed(() -> forget(connection));
         var peer = peers.get(request.getSender().getMemberId());
@@ -140,12 +140,12 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
         if (unknown.size() > MAX_UNKNOWN) unknown.getFirst().close("too many unknown members");
     }
 
-    private synchronized void forget(Connection connection) {
+    private synchronized void forget(PeerConnection connection) {
         accepted.remove(connection);
     }
 
     @Override
-    public CompletableFuture<Connection> dial(long memberId, PeerUrl url, ChannelType type) {
+    public CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type) {
         var request = HandshakeRequest.newBuilder()
                 .setOpenChannel(OpenChannel.newBuilder()
                         .setSender(hello)
@@ -157,12 +157,12 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
             if (responder.getMemberId() != memberId || responder.getHistoryId() != hello.getHistoryId()) {
                 throw new IllegalArgumentException("another member has responded");
             }
-            return Connection.of(channel, responder, type, null, context);
+            return PeerConnection.of(channel, responder, type, null, context);
         });
     }
 
     @Override
     public void connected(Hello process) {
-        clusterView.tell(new ClusterView.Announced(process.getMemberId(), process.getArteryUrl()));
+        clusterView.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
     }
 }

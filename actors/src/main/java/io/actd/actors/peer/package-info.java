@@ -11,7 +11,7 @@
  *   Peer (an actor) ─┬─ StreamChannel ─── Connection ══ Netty ══ Connection
  *                    └─ PipelineChannel ─ Connection ══ Netty ══ Connection
  *
- *   ClusterView ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
+ *   ReachabilityMonitor ◀── Pekko Cluster ◀── Artery ◀── ArteryRelay ◀── PeerPort
  * </pre>
  *
  * <p>Messages arrive at most once, and in order per connection. A peer is identified by its member ID. Its URLs come from the applied

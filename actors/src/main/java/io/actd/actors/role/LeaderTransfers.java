@@ -1,8 +1,8 @@
 package io.actd.actors.role;
 
-import io.actd.actors.applier.PendingReplies;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.MoveLeaderResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,10 +11,10 @@ import java.util.Map;
 
 /** Requests that wait for the end of a leadership transfer, by target member (spec MT-12). */
 final class LeaderTransfers {
-    private final PendingReplies pending;
+    private final PendingResponses pending;
     private final Map<Long, List<Long>> requestIds = new HashMap<>();
 
-    LeaderTransfers(PendingReplies pending) {
+    LeaderTransfers(PendingResponses pending) {
         this.pending = pending;
     }
 
@@ -28,11 +28,11 @@ final class LeaderTransfers {
         if (waiting == null) return;
         var outcome = completed
                 ? Outcome.ok(MoveLeaderResponse.getDefaultInstance())
-                : Outcome.refused(Refusal.TIMEOUT_LEADER_TRANSFER);
+                : Outcome.refused(EtcdError.TIMEOUT_LEADER_TRANSFER);
         for (long requestId : waiting) pending.complete(requestId, outcome);
     }
 
-    void refuse(RaftNode.TransferLeadership order, Refusal refusal) {
+    void refuse(RaftNode.TransferLeadership order, EtcdError refusal) {
         pending.complete(order.requestId(), Outcome.refused(refusal));
     }
 }

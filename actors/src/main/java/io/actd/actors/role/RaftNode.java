@@ -1,18 +1,18 @@
 package io.actd.actors.role;
 
-import io.actd.actors.applier.Applier;
-import io.actd.actors.applier.ReceivedStore;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.wal.WalWriter;
+import io.actd.actors.applier.Applier;
+import io.actd.actors.applier.ReceivedSnapshot;
 import io.actd.actors.peer.PeerMessage;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
-import io.actd.raft.Event;
-import io.actd.raft.Message;
-import io.actd.actors.snapshot.Senders;
 import io.actd.actors.snapshot.SnapshotReceiver;
 import io.actd.actors.snapshot.SnapshotSender;
-import io.actd.actors.supervision.Supervised;
+import io.actd.actors.snapshot.SnapshotSenders;
+import io.actd.actors.supervision.Supervision;
+import io.actd.actors.wal.WalWriter;
+import io.actd.raft.Event;
+import io.actd.raft.Message;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -21,15 +21,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /**
  * Runs Raft for this member: feeds events to the pure rules and carries out their effects in order.
  *
- * <p>This first behaviour only waits for the log; {@link Follower}, {@link Candidate} and {@link Leader} follow.
- * Requests of clients are bounded before they reach the mailbox ({@code PendingReplies}, {@code MemberDoor}), messages
+ * <p>This first behaviour only waits for the log; {@link FollowerBehavior}, {@link CandidateBehavior} and {@link LeaderBehavior} follow.
+ * Requests of clients are bounded before they reach the mailbox ({@code PendingResponses}, {@code MemberFacade}), messages
  * of peers by their windows. Parent of the {@link WalWriter} and the {@link Applier}: if one of the three fails, all
  * stop and the process ends.
  */
-public final class RaftNode extends Role {
+public final class RaftNode extends RoleBehavior {
     public sealed interface Command {}
 
-    /** A client's command for the log; its reply goes through {@code PendingReplies}. */
+    /** A client's command for the log; its reply goes through {@code PendingResponses}. */
     public record Propose(io.actd.persistence.state.Command command) implements Command {}
 
     /** A command that only this member may put into the log, as leader of that term: it is neither held nor passed on. */
@@ -51,7 +51,7 @@ public final class RaftNode extends Role {
         }
     }
 
-    /** Commands that every role handles alike, through {@link Effects}. */
+    /** Commands that every role handles alike, through {@link EffectExecutor}. */
     sealed interface Shared extends Command {}
 
     /** A message of another member. */
@@ -72,10 +72,10 @@ public final class RaftNode extends Role {
     /** That peer stops, in good order. */
     public record PeerLeft(long peer) implements Shared {}
 
-    /** A change of the membership (spec cluster.md); its reply goes through {@code PendingReplies}. */
+    /** A change of the membership (spec cluster.md); its reply goes through {@code PendingResponses}. */
     public record ChangeMembers(MemberChange change, long requestId) implements Shared {}
 
-    /** Hand leadership to that member (spec MT-12); the reply goes through {@code PendingReplies}. */
+    /** Hand leadership to that member (spec MT-12); the reply goes through {@code PendingResponses}. */
     public record TransferLeadership(long to, long requestId) implements Shared {}
 
     /** A peer answered the sender of the store. */
@@ -85,7 +85,7 @@ public final class RaftNode extends Role {
     public record SendStore(long peer) implements Shared {}
 
     /** The store of this member is corrupt, and this newer one takes its place. */
-    public record ReplaceStore(ReceivedStore store) implements Shared {}
+    public record ReplaceStore(ReceivedSnapshot store) implements Shared {}
 
     record FromSender(SnapshotSender.Ended ended) implements Shared {}
 
@@ -102,7 +102,7 @@ public final class RaftNode extends Role {
         INSTANCE
     }
 
-    /** Appends that {@link CommitNews} kept back may be due. */
+    /** Appends that {@link CommitNotifier} kept back may be due. */
     enum NewsDue implements Shared {
         INSTANCE
     }
@@ -111,32 +111,32 @@ public final class RaftNode extends Role {
         INSTANCE
     }
 
-    private final NodeParts parts;
-    private final Effects effects;
+    private final RaftNodeDependencies parts;
+    private final EffectExecutor effects;
 
-    private RaftNode(ActorContext<Command> context, NodeParts parts) {
+    private RaftNode(ActorContext<Command> context, RaftNodeDependencies parts) {
         super(context);
         this.parts = parts;
         ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromLog::new);
         ActorRef<Applier.Progress> progress = context.messageAdapter(Applier.Progress.class, FromApplier::new);
         var failpoints = parts.environment().failpoints();
-        var walWriter = context.spawn(Supervised.vital(WalWriter.create(log), failpoints), "wal-writer");
+        var walWriter = context.spawn(Supervision.vital(WalWriter.create(log), failpoints), "wal-writer");
         var applier =
-                context.spawn(Supervised.vital(Applier.create(parts.applierParts(progress)), failpoints), "applier");
+                context.spawn(Supervision.vital(Applier.create(parts.applierParts(progress)), failpoints), "applier");
         context.watch(walWriter);
         context.watch(applier);
-        this.effects = new Effects(
+        this.effects = new EffectExecutor(
                 context.getSelf(),
                 parts,
                 walWriter,
                 applier,
-                new Senders<>(context, parts.snapshots(), failpoints, FromSender::new),
+                new SnapshotSenders<>(context, parts.snapshots(), failpoints, FromSender::new),
                 context.messageAdapter(SnapshotReceiver.Answer.class, FromReceiver::new),
                 context.messageAdapter(Event.LogRead.class, FromLogReader::new),
                 context.getLog());
     }
 
-    public static Behavior<Command> create(NodeParts parts) {
+    public static Behavior<Command> create(RaftNodeDependencies parts) {
         return Behaviors.setup(context -> new RaftNode(context, parts));
     }
 
@@ -161,7 +161,7 @@ public final class RaftNode extends Role {
             // A fixed delay would add the scheduler's own steps to each tick, about a tenth of every election timeout.
             timers.startTimerAtFixedRate(Tick.INSTANCE, parts.tick());
             effects.start(recovered);
-            return new Follower(getContext(), effects).next();
+            return new FollowerBehavior(getContext(), effects).next();
         });
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.actors.role;
 
 import io.actd.actors.api.ReadTask;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ final class ReadQueue {
     }
 
     /** Refuses reads asked before that moment; returns how many. */
-    int expire(long askedBeforeNanos, Refusal refusal) {
+    int expire(long askedBeforeNanos, EtcdError refusal) {
         int expired = 0;
         var batches = asked.values().iterator();
         while (batches.hasNext()) {
@@ -74,7 +74,7 @@ final class ReadQueue {
         return expired;
     }
 
-    static int expire(List<RaftNode.Read> reads, long askedBeforeNanos, Refusal refusal) {
+    static int expire(List<RaftNode.Read> reads, long askedBeforeNanos, EtcdError refusal) {
         int before = reads.size();
         reads.removeIf(read -> {
             boolean late = read.askedNanos() - askedBeforeNanos < 0;

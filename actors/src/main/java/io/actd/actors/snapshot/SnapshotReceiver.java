@@ -1,19 +1,19 @@
 package io.actd.actors.snapshot;
 
-import io.actd.actors.applier.ReceivedStore;
-import io.actd.actors.applier.StoreKeeper;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.snapshot.CopyDamaged;
-import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.actors.api.SnapshotMetrics;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.backend.Backend;
+import io.actd.actors.applier.ReceivedSnapshot;
+import io.actd.actors.applier.StoreFlusher;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerTransport;
-import io.actd.raft.SnapshotMark;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.snapshot.CorruptSnapshotException;
+import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.state.StateMachine;
+import io.actd.raft.SnapshotMetadata;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
 /**
  * Receives copies of the store from leaders, and loads the last complete copy when the rules want it installed.
  *
- * <p>Senders: the inbox of peers sends {@link Chunk}, the {@code RaftNode} {@link Open}, the {@code CorruptionWatch}
+ * <p>Senders: the inbox of peers sends {@link Chunk}, the {@code RaftNode} {@link Open}, the {@code CorruptionChecker}
  * {@link OpenLast}. Bounds: one transfer at a time, limited by its sender's window; a newer transfer replaces it (D18).
  * Failures: if a transfer fails, its sender is told and the received part is removed; if this actor fails, the member
  * stops. Runs on the blocking dispatcher.
@@ -44,7 +44,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     public record Chunk(SnapshotChunk chunk) implements Command {}
 
     /** The rules want the store of this mark installed: load it. */
-    public record Open(SnapshotMark mark, ActorRef<Answer> replyTo) implements Command {}
+    public record Open(SnapshotMetadata mark, ActorRef<Answer> replyTo) implements Command {}
 
     /** The member's store is corrupt: load the last copy that arrived whole. Answered only if there is one. */
     public record OpenLast(ActorRef<Answer> replyTo) implements Command {}
@@ -55,14 +55,14 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     /** The answer to {@link Open}. */
     public sealed interface Answer {
-        SnapshotMark mark();
+        SnapshotMetadata mark();
     }
 
     /** The store is open. It counts once the log has its mark. */
-    public record Opened(SnapshotMark mark, ReceivedStore store) implements Answer {}
+    public record Opened(SnapshotMetadata mark, ReceivedSnapshot store) implements Answer {}
 
     /** The store is not here: it did not arrive whole, or a newer one did. */
-    public record NotAtHand(SnapshotMark mark) implements Answer {}
+    public record NotAtHand(SnapshotMetadata mark) implements Answer {}
 
     /** The parts that the receiver works with. */
     public record Parts(
@@ -75,14 +75,14 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             SnapshotMetrics metrics) {}
 
     /** A copy that arrived whole and is durable. It stays open, since it is likely to be wanted soon. */
-    private record Complete(SnapshotMark mark, Backend engine) {}
+    private record Complete(SnapshotMetadata mark, Backend engine) {}
 
     private final Parts parts;
     /** The highest transfer id of each sender: other transfers up to that id are over. Cleared after a long silence. */
     private final Map<Long, Long> lastTransferIds = new HashMap<>();
 
     private long transferHeardNanos;
-    private @Nullable Transfer current;
+    private @Nullable IncomingSnapshot current;
     private @Nullable Complete complete;
     /** The store that is open and on its way to the applier. */
     private @Nullable Opened opened;
@@ -102,7 +102,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
 
     /** Where this actor must run: it blocks. */
     public static DispatcherSelector dispatcher() {
-        return StoreKeeper.dispatcher();
+        return StoreFlusher.dispatcher();
     }
 
     @Override
@@ -147,13 +147,13 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     /** True if this copy need not be sent: it is applied, about to be applied, or already here. */
-    private boolean isAtHand(SnapshotMark mark) {
+    private boolean isAtHand(SnapshotMetadata mark) {
         return isApplied(mark)
                 || (opened != null && mark.index() <= opened.mark().index())
                 || (complete != null && mark.id().equals(complete.mark().id()));
     }
 
-    private boolean isApplied(SnapshotMark mark) {
+    private boolean isApplied(SnapshotMetadata mark) {
         return mark.index() <= parts.state().appliedIndex();
     }
 
@@ -165,7 +165,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         try {
             if (complete != null && complete.mark().index() == first.mark().index()) removeComplete();
             var builder = parts.stores().build(parts.self().clusterId(), first.mark());
-            current = new Transfer(first.from(), first.transferId(), first.mark(), builder, now());
+            current = new IncomingSnapshot(first.from(), first.transferId(), first.mark(), builder, now());
             log(Level.INFO, first.mark(), "receiving database snapshot");
             take(current, first);
         } catch (UncheckedIOException e) {
@@ -174,13 +174,13 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         }
     }
 
-    private void take(Transfer transfer, SnapshotChunk chunk) {
+    private void take(IncomingSnapshot transfer, SnapshotChunk chunk) {
         transferHeardNanos = now();
         if (chunk.seq() == transfer.nextSeq) {
             long begun = now();
             try {
                 transfer.add(chunk);
-            } catch (CopyDamaged | UncheckedIOException e) {
+            } catch (CorruptSnapshotException | UncheckedIOException e) {
                 drop(transfer);
                 current = null;
                 refuse(chunk, String.valueOf(e.getMessage()));
@@ -196,7 +196,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         acknowledge(chunk, transfer.nextSeq, false);
     }
 
-    private void completed(Transfer transfer) {
+    private void completed(IncomingSnapshot transfer) {
         current = null;
         removeComplete();
         complete = new Complete(transfer.mark, transfer.handOver());
@@ -241,12 +241,12 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         open.replyTo().tell(opened);
     }
 
-    private @Nullable ReceivedStore load(SnapshotMark mark, Backend engine) {
+    private @Nullable ReceivedSnapshot load(SnapshotMetadata mark, Backend engine) {
         try {
             var loaded = parts.state()
                     .load(new BufferedBackend(engine, parts.environment().failpoints()));
             if (loaded.mark().id().equals(mark.id()))
-                return new ReceivedStore(StoreDirectories.nameOf(mark.index()), loaded);
+                return new ReceivedSnapshot(StoreDirectories.nameOf(mark.index()), loaded);
             loaded.close();
         } catch (UncheckedIOException e) {
             getContext().getLog().error("the store received up to {} cannot be loaded", mark.index(), e);
@@ -277,7 +277,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         complete = null;
     }
 
-    private void drop(@Nullable Transfer transfer) {
+    private void drop(@Nullable IncomingSnapshot transfer) {
         if (transfer == null) return;
         parts.metrics().notReceived(transfer.from);
         transfer.close();
@@ -285,7 +285,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     /** Removes a received store. If that fails, the next start removes it. */
-    private void remove(SnapshotMark mark) {
+    private void remove(SnapshotMetadata mark) {
         try {
             parts.stores().delete(StoreDirectories.nameOf(mark.index()));
         } catch (UncheckedIOException e) {
@@ -293,7 +293,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         }
     }
 
-    private void log(Level level, SnapshotMark mark, String what) {
+    private void log(Level level, SnapshotMetadata mark, String what) {
         getContext()
                 .getLog()
                 .atLevel(level)

@@ -1,10 +1,10 @@
 package io.actd.actors.snapshot;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.persistence.snapshot.StoreCopy;
 import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.raft.SnapshotMark;
+import io.actd.persistence.snapshot.SnapshotEncoder;
+import io.actd.raft.SnapshotMetadata;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Sends one copy of the store to one peer, chunk by chunk.
  *
- * <p>Senders: its owner {@link Senders} passes on the receiver's acknowledgements. Bounds: a window of chunks is under
+ * <p>Senders: its owner {@link SnapshotSenders} passes on the receiver's acknowledgements. Bounds: a window of chunks is under
  * way and kept to be sent again, and the store is read at a limited speed. Failures: if the transfer fails, or the
  * receiver is silent for too long, it ends undelivered, and the rules try again when the peer answers a heartbeat. Runs
  * on the blocking dispatcher.
@@ -50,7 +50,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
      *
      * @param delivered the peer has the store up to the mark, durably
      */
-    public record Ended(long peer, long transferId, SnapshotMark mark, boolean delivered) {}
+    public record Ended(long peer, long transferId, SnapshotMetadata mark, boolean delivered) {}
 
     /** Timers fire late. The sender may make up for that much of the delay: two steps of the timer. */
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
@@ -61,7 +61,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private final long peer;
     private final long transferId;
     private final ActorRef<Ended> owner;
-    private final StoreCopy copy;
+    private final SnapshotEncoder copy;
     private final Deque<SnapshotChunk> unacknowledged = new ArrayDeque<>();
     private final boolean paced;
     private final long storeBytes;
@@ -154,7 +154,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         return this;
     }
 
-    private void send(StoreCopy.Slice slice, long now) {
+    private void send(SnapshotEncoder.Slice slice, long now) {
         allRead = slice.last();
         var bytes = UnsafeByteOperations.unsafeWrap(slice.bytes());
         var chunk = new SnapshotChunk(

@@ -1,6 +1,6 @@
 package io.actd.actors.snapshot;
 
-import io.actd.persistence.snapshot.StoreCopy;
+import io.actd.persistence.snapshot.SnapshotEncoder;
 import java.time.Duration;
 
 /**
@@ -31,7 +31,7 @@ public record SnapshotSettings(
     private static final double LARGEST_START = 1.0 / 6;
 
     public static final SnapshotSettings DEFAULTS = new SnapshotSettings(
-            StoreCopy.SLICE_BYTES,
+            SnapshotEncoder.SLICE_BYTES,
             4,
             24L << 20,
             Duration.ofSeconds(45),

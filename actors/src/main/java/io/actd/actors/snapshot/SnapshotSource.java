@@ -1,10 +1,10 @@
 package io.actd.actors.snapshot;
 
-import io.actd.persistence.snapshot.StoreCopy;
 import io.actd.actors.api.SnapshotMetrics;
-import io.actd.persistence.environment.Clock;
 import io.actd.actors.peer.PeerIdentity;
 import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.snapshot.SnapshotEncoder;
 import io.actd.persistence.state.StateMachine;
 
 /** The parts that all senders of one member share. */
@@ -15,7 +15,7 @@ public record SnapshotSource(
         Clock clock,
         SnapshotSettings settings,
         SnapshotMetrics metrics) {
-    StoreCopy copy() {
-        return StoreCopy.of(state, self.clusterId(), settings.chunkBytes());
+    SnapshotEncoder copy() {
+        return SnapshotEncoder.of(state, self.clusterId(), settings.chunkBytes());
     }
 }

@@ -1,10 +1,10 @@
 package io.actd.actors.wal;
 
-import io.actd.raft.Entry;
-import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
 import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalJournal;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
     public sealed interface Event {}
 
     /** The log as it was read from disk; sent once, as the first report. */
-    public record Recovered(HardState hardState, SnapshotMark mark, List<Entry> entries) implements Event {}
+    public record Recovered(HardState hardState, SnapshotMetadata mark, List<Entry> entries) implements Event {}
 
     /** The batch of that ticket is durable. */
     public record Persisted(long ticket) implements Event {}
@@ -107,7 +107,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
     public static final class Replay {
         private List<Entry> entries = new ArrayList<>();
         private HardState hardState = HardState.ZERO;
-        private SnapshotMark mark = SnapshotMark.NONE;
+        private SnapshotMetadata mark = SnapshotMetadata.NONE;
         private boolean finished;
 
         Replay add(WalBatch batch) {

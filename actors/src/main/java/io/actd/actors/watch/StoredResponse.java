@@ -10,7 +10,7 @@ import java.util.List;
  * One watch response whose events stay in the store until they are sent. It has at least one event, and all have the revision of
  * its header. Its size is known in advance, because gRPC sends the length of a message first.
  *
- * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadOvertaken} or {@link io.actd.persistence.backend.BackendClosed}
+ * <p>Thread-safe. Reads block. They throw {@link io.actd.persistence.mvcc.ReadCompactedException} or {@link io.actd.persistence.backend.BackendClosedException}
  * if the store no longer has the events; the RPC must then fail.
  */
 public final class StoredResponse {

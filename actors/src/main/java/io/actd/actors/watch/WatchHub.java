@@ -1,12 +1,12 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.actors.api.Reads;
-import io.actd.raft.invariant.Invariant;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.watch.WatcherGroup.Listener;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RevisionEvents;
-import io.actd.protocol.Refusal;
-import io.actd.actors.watch.Audience.Listener;
+import io.actd.protocol.EtcdError;
+import io.actd.raft.invariant.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,7 +54,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     public record Restored(long revision) implements Command {}
 
     /** A client opened a Watch RPC: make its stream. The hub is the stream's parent. */
-    public record Open(WatchOutlet outlet, CompletableFuture<ActorRef<WatchStream.Command>> opened)
+    public record Open(WatchResponseSink outlet, CompletableFuture<ActorRef<WatchStream.Command>> opened)
             implements Command {}
 
     /**
@@ -81,7 +81,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private final WatchSource source;
     private final WatchSettings settings;
     private final MemberMetrics metrics;
-    private final Audience audience = new Audience();
+    private final WatcherGroup audience = new WatcherGroup();
     private final Map<ActorRef<WatchStream.Command>, Listener> listeners = new LinkedHashMap<>();
     /**
      * [volatile] All revisions up to this one were routed; monotonic. {@link #UNKNOWN} until a watch joins or a
@@ -100,7 +100,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private int slowWatches;
 
     /** The behaviour, to be restarted if it fails. The member's state is first read when a client opens a stream. */
-    public static Behavior<Command> create(Reads member, WatchSettings settings, MemberMetrics metrics) {
+    public static Behavior<Command> create(ReadApi member, WatchSettings settings, MemberMetrics metrics) {
         return create(WatchSource.of(member), settings, metrics);
     }
 
@@ -207,7 +207,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         try {
             begin(open);
         } catch (RuntimeException e) {
-            open.outlet().fail(Refusal.STOPPED);
+            open.outlet().fail(EtcdError.STOPPED);
             throw e;
         }
     }
@@ -274,12 +274,12 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
         watches -= listener.watches;
         slowWatches -= listener.slowWatches;
         reportCensus();
-        if (failed) listener.outlet.fail(Refusal.STOPPED);
+        if (failed) listener.outlet.fail(EtcdError.STOPPED);
     }
 
     /** Spec W-33: clients retry a stream that ends with UNAVAILABLE. */
     private void endAll() {
-        listeners.values().forEach(listener -> listener.outlet.fail(Refusal.STOPPED));
+        listeners.values().forEach(listener -> listener.outlet.fail(EtcdError.STOPPED));
         listeners.clear();
         metrics.watchers(0, 0, 0);
     }

@@ -1,6 +1,6 @@
 package io.actd.actors.watch;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.time.Duration;
 
 /**
@@ -33,7 +33,7 @@ public record WatchSettings(
         long pageBytes,
         long bufferedBytes,
         long maxResponseBytes,
-        Memory.Share waiting) {
+        MemoryBudgets.Share waiting) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
@@ -54,7 +54,7 @@ public record WatchSettings(
     }
 
     /** @param maxRequestBytes largest replicated command */
-    public static WatchSettings of(Duration progressInterval, int maxRequestBytes, Memory memory) {
+    public static WatchSettings of(Duration progressInterval, int maxRequestBytes, MemoryBudgets memory) {
         return new WatchSettings(
                 progressInterval,
                 maxRequestBytes + 512 * KIB,
@@ -68,6 +68,6 @@ public record WatchSettings(
                 MIB,
                 8 * MIB,
                 Integer.MAX_VALUE,
-                memory.of(Memory.Holder.WATCHES));
+                memory.of(MemoryBudgets.Budget.WATCHES));
     }
 }

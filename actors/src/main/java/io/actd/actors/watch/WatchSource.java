@@ -1,9 +1,9 @@
 package io.actd.actors.watch;
 
-import io.actd.actors.api.Reads;
-import io.actd.persistence.backend.BackendClosed;
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.state.Headers;
+import io.actd.persistence.state.ResponseHeaders;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,20 +15,20 @@ import java.util.function.Supplier;
  * @param headers ids and term of this member (spec H-1)
  * @param blocking runs the reads of history
  */
-record WatchSource(Supplier<MvccStore> store, Headers headers, Executor blocking) {
+record WatchSource(Supplier<MvccStore> store, ResponseHeaders headers, Executor blocking) {
     /** Reads from the store, and once more if the store was replaced meanwhile. */
     <T> T read(Function<MvccStore, T> read) {
         while (true) {
             var seen = store.get();
             try {
                 return read.apply(seen);
-            } catch (BackendClosed e) {
+            } catch (BackendClosedException e) {
                 if (seen == store.get()) throw e;
             }
         }
     }
 
-    static WatchSource of(Reads member) {
+    static WatchSource of(ReadApi member) {
         return new WatchSource(() -> member.state().store(), member::header, member.blockingExecutor());
     }
 }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionEvents;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
@@ -42,16 +42,16 @@ record WatchSpec(
      *
      * @param rights why the client may not read a range, null if it may
      */
-    static @Nullable Refusal refusal(
-            WatchCreateRequest create, Function<RangeRequest, @Nullable Refusal> rights, LongPredicate inUse) {
-        if (create.getStartRevision() < 0) return Refusal.COMPACTED;
+    static @Nullable EtcdError refusal(
+            WatchCreateRequest create, Function<RangeRequest, @Nullable EtcdError> rights, LongPredicate inUse) {
+        if (create.getStartRevision() < 0) return EtcdError.COMPACTED;
         var forbidden = rights.apply(asRead(create));
         if (forbidden != null) return forbidden;
         var range = rangeOf(create);
-        if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return Refusal.WATCH_RANGE_EMPTY;
+        if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return EtcdError.WATCH_RANGE_EMPTY;
         long id = create.getWatchId();
         // Spec leases.md: an explicit -1 would be indistinguishable from a refusal.
-        if (id == NO_ID || (id != 0 && inUse.test(id))) return Refusal.WATCH_DUPLICATE_ID;
+        if (id == NO_ID || (id != 0 && inUse.test(id))) return EtcdError.WATCH_DUPLICATE_ID;
         return null;
     }
 

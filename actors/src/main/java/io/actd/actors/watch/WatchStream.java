@@ -1,9 +1,9 @@
 package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
-import io.actd.persistence.backend.BackendClosed;
-import io.actd.persistence.mvcc.ReadOvertaken;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * later (spec W-32). The same happens if too many live events are held for watches that still read history. One page of
  * history is read at a time, for all watches that are about equally far behind.
  *
- * <p>A revision that is too large to keep in memory is sent from the store, for one watch at a time ({@link LargeRevision}).
+ * <p>A revision that is too large to keep in memory is sent from the store, for one watch at a time ({@link RevisionFragmenter}).
  * That watch is unsynced meanwhile, and all other responses wait.
  *
  * <p>Failures: the stream stops and the hub ends its RPC. If the store loses a revision of which a part was sent, the stream fails
@@ -95,12 +95,12 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     /** The large revision that is being sent. */
     private static final class Transfer {
-        final Watch watch;
-        final LargeRevision revision;
+        final Watcher watch;
+        final RevisionFragmenter revision;
         boolean measuring;
         boolean begun;
 
-        Transfer(Watch watch, LargeRevision revision) {
+        Transfer(Watcher watch, RevisionFragmenter revision) {
             this.watch = watch;
             this.revision = revision;
         }
@@ -116,17 +116,17 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private final MemberMetrics metrics;
     private final ActorRef<WatchHub.Command> hub;
     private final ActorRef<Command> self;
-    private final WatchOutlet outlet;
-    private final Outgoing outgoing;
+    private final WatchResponseSink outlet;
+    private final ResponseQueue outgoing;
 
-    private final Map<Long, Watch> watches = new LinkedHashMap<>();
+    private final Map<Long, Watcher> watches = new LinkedHashMap<>();
     /** The watches registered at the hub, by registration number. */
-    private final Map<Long, Watch> joined = new HashMap<>();
+    private final Map<Long, Watcher> joined = new HashMap<>();
     /** The watches that have history to read. */
-    private final Backlog behind;
+    private final UnsyncedWatchers behind;
 
-    private final HeldDeliveries held;
-    private final ProgressNotes progress;
+    private final LiveEventBuffer held;
+    private final ProgressNotifier progress;
     private @Nullable Transfer transfer;
 
     private final Deque<Request> requests = new ArrayDeque<>();
@@ -145,7 +145,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             WatchSettings settings,
             MemberMetrics metrics,
             Duration progressEvery,
-            WatchOutlet outlet,
+            WatchResponseSink outlet,
             ActorRef<WatchHub.Command> hub) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // Fixed delay: after a pause of the process one note is enough.
@@ -159,7 +159,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             WatchSource source,
             WatchSettings settings,
             MemberMetrics metrics,
-            WatchOutlet outlet,
+            WatchResponseSink outlet,
             ActorRef<WatchHub.Command> hub) {
         super(context);
         this.source = source;
@@ -168,10 +168,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         this.hub = hub;
         this.self = context.getSelf();
         this.outlet = outlet;
-        this.outgoing = new Outgoing(outlet, settings);
-        this.behind = new Backlog(settings);
-        this.held = new HeldDeliveries(settings);
-        this.progress = new ProgressNotes(
+        this.outgoing = new ResponseQueue(outlet, settings);
+        this.behind = new UnsyncedWatchers(settings);
+        this.held = new LiveEventBuffer(settings);
+        this.progress = new ProgressNotifier(
                 watches.values(), source, outgoing, manual -> hub.tell(new WatchHub.AskPublished(self, manual)));
     }
 
@@ -222,7 +222,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onRequest(Request request) {
         current = request;
         if (request.overLimit()) {
-            refuse(Refusal.TOO_MANY_WATCHES);
+            refuse(EtcdError.TOO_MANY_WATCHES);
             return;
         }
         switch (request.request().getRequestUnionCase()) {
@@ -250,13 +250,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             return;
         }
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
-        var watch = new Watch(WatchSpec.of(create, id), keyBytes);
+        var watch = new Watcher(WatchSpec.of(create, id), keyBytes);
         watches.put(id, watch);
         join(watch);
     }
 
-    private void refuse(Refusal refusal) {
-        outgoing.add(Answers.refused(source.headers().at(storeRevision()), refusal));
+    private void refuse(EtcdError refusal) {
+        outgoing.add(WatchResponses.refused(source.headers().at(storeRevision()), refusal));
         requestDone();
     }
 
@@ -271,21 +271,21 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         // Unknown ids get no answer (spec W-27), so neither does the cancel that follows a compacted cancel (W-26).
         if (watch != null) {
             end(watch);
-            outgoing.add(Answers.canceled(source.headers().at(storeRevision()), watch.spec.id()));
+            outgoing.add(WatchResponses.canceled(source.headers().at(storeRevision()), watch.spec.id()));
         }
         requestDone();
     }
 
     // ---- the live path
 
-    private void join(Watch watch) {
-        watch.state = Watch.State.JOINING;
+    private void join(Watcher watch) {
+        watch.state = Watcher.State.JOINING;
         watch.registration = ++nextRegistration;
         joined.put(watch.registration, watch);
         hub.tell(new WatchHub.Join(self, watch.registration, watch.spec.range()));
     }
 
-    private void leave(Watch watch) {
+    private void leave(Watcher watch) {
         if (joined.remove(watch.registration, watch)) hub.tell(new WatchHub.Leave(self, watch.registration));
     }
 
@@ -296,13 +296,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (!watch.announced) {
             watch.announced = true;
             if (watch.spec.startRevision() == 0) watch.next = published + 1; // spec W-5
-            outgoing.add(Answers.created(source.headers().at(published), watch.spec.id())); // spec W-6
+            outgoing.add(WatchResponses.created(source.headers().at(published), watch.spec.id())); // spec W-6
             requestDone();
         }
         if (watch.next > published) {
-            watch.state = Watch.State.LIVE;
+            watch.state = Watcher.State.LIVE;
         } else if (published - watch.next < settings.pageRevisions()) {
-            watch.state = Watch.State.HOLDING;
+            watch.state = Watcher.State.HOLDING;
             watch.joinedAt = published;
             behind.add(watch);
         } else {
@@ -314,13 +314,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         for (var delivery : live.deliveries()) {
             var watch = joined.get(delivery.number());
             if (watch == null) continue; // it reads history, where it will find this
-            if (watch.state != Watch.State.HOLDING) deliver(watch, delivery);
+            if (watch.state != Watcher.State.HOLDING) deliver(watch, delivery);
             else if (!held.hold(watch, delivery)) fallBehind(watch, watch.next);
         }
         hub.tell(new WatchHub.Handled(self, live));
     }
 
-    private void deliver(Watch watch, Delivery delivery) {
+    private void deliver(Watcher watch, Delivery delivery) {
         if (delivery.revision() < watch.next) return;
         if (!outgoing.hasRoom()) {
             fallBehind(watch, delivery.revision());
@@ -335,36 +335,36 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         send(watch, delivery.revision(), events);
     }
 
-    private void send(Watch watch, long headerRevision, List<Event> events) {
+    private void send(Watcher watch, long headerRevision, List<Event> events) {
         if (events.isEmpty()) return; // spec W-13
         watch.quiet = false;
         var header = source.headers().at(headerRevision);
-        outgoing.addEvents(Answers.events(header, watch.spec.id(), events), watch.spec.fragment());
+        outgoing.addEvents(WatchResponses.events(header, watch.spec.id(), events), watch.spec.fragment());
         metrics.watchEventsSent(events.size());
     }
 
     /** Takes a watch off the live path; it has everything below {@code from}. */
-    private void fallBehind(Watch watch, long from) {
+    private void fallBehind(Watcher watch, long from) {
         leave(watch);
         lag(watch, from);
     }
 
-    private void lag(Watch watch, long from) {
+    private void lag(Watcher watch, long from) {
         held.take(watch);
-        watch.state = Watch.State.LAGGING;
+        watch.state = Watcher.State.LAGGING;
         watch.next = Math.max(watch.next, from);
         behind.add(watch);
     }
 
     private void onLagging(long from) {
         // The hub sent this before it handled the request of a watch that is still JOINING.
-        var hit = new ArrayList<Watch>();
+        var hit = new ArrayList<Watcher>();
         for (var watch : joined.values()) {
-            if (watch.state != Watch.State.JOINING) hit.add(watch);
+            if (watch.state != Watcher.State.JOINING) hit.add(watch);
         }
         for (var watch : hit) {
             joined.remove(watch.registration);
-            lag(watch, watch.state == Watch.State.LIVE ? from : watch.next);
+            lag(watch, watch.state == Watcher.State.LIVE ? from : watch.next);
         }
     }
 
@@ -390,7 +390,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         }
     }
 
-    private void onHistory(Watch watch, long storeRevision, HistoryScan.Selected selected) {
+    private void onHistory(Watcher watch, long storeRevision, HistoryScan.Selected selected) {
         if (!selected.events().isEmpty() && !outgoing.hasRoom()) return; // read again later
         send(watch, storeRevision, selected.events());
         // If other watches have filled the page, this one keeps its place in the backlog.
@@ -400,43 +400,43 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     /** An unsynced watch has everything below {@code next}. */
-    private void advance(Watch watch, long next, long storeRevision) {
+    private void advance(Watcher watch, long next, long storeRevision) {
         watch.next = Math.max(watch.next, next);
         behind.remove(watch);
-        if (watch.state == Watch.State.HOLDING && watch.next > watch.joinedAt) {
+        if (watch.state == Watcher.State.HOLDING && watch.next > watch.joinedAt) {
             goLive(watch);
-        } else if (watch.state == Watch.State.LAGGING && watch.next > storeRevision) {
+        } else if (watch.state == Watcher.State.LAGGING && watch.next > storeRevision) {
             join(watch);
         } else {
             behind.add(watch); // at the end: the others come first
         }
     }
 
-    private void goLive(Watch watch) {
-        watch.state = Watch.State.LIVE;
+    private void goLive(Watcher watch) {
+        watch.state = Watcher.State.LIVE;
         for (var delivery : held.take(watch)) {
-            if (watch.state == Watch.State.LIVE) deliver(watch, delivery);
+            if (watch.state == Watcher.State.LIVE) deliver(watch, delivery);
         }
     }
 
     /** Spec W-25; the id is free at once (spec W-26, the better way). */
-    private void onCompacted(Watch watch, long compactedRevision) {
+    private void onCompacted(Watcher watch, long compactedRevision) {
         end(watch);
-        outgoing.add(Answers.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
+        outgoing.add(WatchResponses.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
     }
 
-    private void end(Watch watch) {
+    private void end(Watcher watch) {
         leave(watch);
         held.take(watch);
         behind.remove(watch);
         watches.remove(watch.spec.id());
-        watch.state = Watch.State.ENDED;
+        watch.state = Watcher.State.ENDED;
         outlet.released(watch.keyBytes);
     }
 
     // ---- large revisions
 
-    private void awaitLarge(Watch watch, long revision) {
+    private void awaitLarge(Watcher watch, long revision) {
         fallBehind(watch, revision);
         behind.addLarge(watch);
     }
@@ -446,7 +446,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
             endTransfer(transfer);
-            if (watch.state != Watch.State.ENDED) advance(watch, watch.next + 1, storeRevision());
+            if (watch.state != Watcher.State.ENDED) advance(watch, watch.next + 1, storeRevision());
             outgoing.flush();
         }
         // Earlier events of the watch may be in the queue.
@@ -465,8 +465,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         outgoing.setPaused(true);
         var spec = watch.spec;
         var reader = source.store().get().readRevision(watch.next, spec.range(), spec.prevKv());
-        var head = Answers.events(source.headers().at(watch.next), spec.id(), List.of());
-        return new Transfer(watch, new LargeRevision(reader, spec, head, settings));
+        var head = WatchResponses.events(source.headers().at(watch.next), spec.id(), List.of());
+        return new Transfer(watch, new RevisionFragmenter(reader, spec, head, settings));
     }
 
     private void endTransfer(Transfer ended) {
@@ -481,13 +481,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (measured.failure() != null) return onUnreadable(active, measured.failure());
         var watch = active.watch;
         var response = measured.response();
-        if (watch.state == Watch.State.ENDED && !active.begun) {
+        if (watch.state == Watcher.State.ENDED && !active.begun) {
             endTransfer(active);
         } else if (response != null && response.sizeBytes() > settings.maxResponseBytes()) {
             endTransfer(active);
             end(watch);
             var header = source.headers().at(storeRevision());
-            outgoing.add(Answers.canceled(header, watch.spec.id(), Refusal.WATCH_RESPONSE_TOO_LARGE));
+            outgoing.add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
         } else if (response != null) {
             active.begun = true;
             watch.quiet = false;
@@ -500,15 +500,15 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** If nothing was sent, the watch goes back to the history, where it may find that it is compacted (spec W-25, W-31). */
     private boolean onUnreadable(Transfer active, Throwable failure) {
         var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (!(cause instanceof ReadOvertaken || cause instanceof BackendClosed)) {
+        if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException)) {
             throw new IllegalStateException("a revision could not be read", cause);
         }
         if (active.begun) {
-            outlet.fail(Refusal.WATCH_INTERRUPTED);
+            outlet.fail(EtcdError.WATCH_INTERRUPTED);
             return false;
         }
         endTransfer(active);
-        if (active.watch.state != Watch.State.ENDED) {
+        if (active.watch.state != Watcher.State.ENDED) {
             behind.remove(active.watch);
             behind.add(active.watch);
         }

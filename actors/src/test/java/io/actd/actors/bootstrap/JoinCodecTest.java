@@ -2,11 +2,11 @@ package io.actd.actors.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.persistence.identity.History;
 import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.Founder;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
+import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +26,11 @@ class JoinCodecTest {
                 .addClientURLs("http://127.0.0.1:2379")
                 .setIsLearner(true)
                 .build();
-        arrives(new Described(new RunningCluster(-7, "3.6.0", List.of(member)), true, false, true, 60));
-        arrives(new Described(new RunningCluster(7, "", List.of()), false, true, false, 0));
-        var history = new History(-1, 5, Map.of(-1L, -2L));
+        arrives(new Described(new ClusterDescription(-7, "3.6.0", List.of(member)), true, false, true, 60));
+        arrives(new Described(new ClusterDescription(7, "", List.of()), false, true, false, 0));
+        var history = new Incarnation(-1, 5, Map.of(-1L, -2L));
         arrives(new Described(
-                new RunningCluster(7, "", List.of(member), history, Map.of(-1L, 9L)), false, false, false, 0));
+                new ClusterDescription(7, "", List.of(member), history, Map.of(-1L, 9L)), false, false, false, 0));
         arrives(new JoinMessage.Starting(-7, history));
         arrives(new Founder(-7, -1, -2, Map.of(-1L, -2L, 3L, 4L)));
         arrives(new Founder(7, 1, 2, Map.of()));

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.peer.PeerMessage;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.PutResponse;
 import io.actd.raft.Message;
@@ -36,7 +36,7 @@ class ClusterTest {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.put("k", "v"));
-            refused(Refusal.LEASE_NOT_FOUND, follower.put("k", "v", 77));
+            refused(EtcdError.LEASE_NOT_FOUND, follower.put("k", "v", 77));
             cluster.assertAllEqual();
             cluster.awaitAll("both puts", m -> m.work.count("Put") == 1 && m.work.count("Put refused") == 1);
             var leader = cluster.leader();
@@ -170,7 +170,7 @@ class ClusterTest {
             assertFalse(lateRead.isDone(), "a leader that is cut off can not confirm a read");
 
             cluster.network.heal();
-            refused(Refusal.LEADER_CHANGED, lateRead);
+            refused(EtcdError.LEADER_CHANGED, lateRead);
             ok(heldWrite); // it was never sent to a leader before
             assertEquals("held", old.valueOf("k"));
         }
@@ -188,10 +188,10 @@ class ClusterTest {
             var held = old.put("k", "never handed to the rules");
             var read = old.get("k");
             var keepAlive = old.keepAliveLater(7);
-            refused(Refusal.TIMEOUT, appended);
-            refused(Refusal.NO_LEADER, keepAlive);
-            refused(Refusal.DEADLINE_EXCEEDED, held);
-            refused(Refusal.TIMEOUT, read);
+            refused(EtcdError.TIMEOUT, appended);
+            refused(EtcdError.NO_LEADER, keepAlive);
+            refused(EtcdError.DEADLINE_EXCEEDED, held);
+            refused(EtcdError.TIMEOUT, read);
             cluster.network.heal();
             cluster.leader();
             assertEquals("", old.valueOf("k")); // refused writes are not proposed later

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.actors.peer.PeerMessage.StoreWanted;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.CompactionRequest;
 import java.nio.file.Path;
@@ -28,9 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class CorruptStoreTest {
     private static final Duration OFTEN = Duration.ofMillis(100);
-    private static final CorruptionChecks STORES = new CorruptionChecks(false, OFTEN, Duration.ZERO);
-    private static final CorruptionChecks COMPACTIONS = new CorruptionChecks(false, Duration.ZERO, OFTEN);
-    private static final CorruptionChecks BEFORE_SERVING = new CorruptionChecks(true, Duration.ZERO, Duration.ZERO);
+    private static final CorruptionCheckSettings STORES = new CorruptionCheckSettings(false, OFTEN, Duration.ZERO);
+    private static final CorruptionCheckSettings COMPACTIONS = new CorruptionCheckSettings(false, Duration.ZERO, OFTEN);
+    private static final CorruptionCheckSettings BEFORE_SERVING =
+            new CorruptionCheckSettings(true, Duration.ZERO, Duration.ZERO);
 
     @TempDir
     Path dir;
@@ -137,7 +138,7 @@ class CorruptStoreTest {
             followers.forEach(TestMember::start);
             var leader = cluster.leader();
             TestCluster.await("alarm", () -> leader.api().state().alarms().any(AlarmType.CORRUPT));
-            assertEquals(Outcome.refused(Refusal.CORRUPT), answered(leader.put("k", "v2")));
+            assertEquals(Outcome.refused(EtcdError.CORRUPT), answered(leader.put("k", "v2")));
         }
     }
 

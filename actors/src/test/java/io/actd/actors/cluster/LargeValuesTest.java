@@ -4,10 +4,10 @@ import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.environment.Memory.Holder;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.raft.Message;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -42,7 +42,7 @@ class LargeValuesTest {
             cluster.network.heal();
             var outcomes = answers.stream().map(TestMember::answered).toList();
             assertTrue(outcomes.stream().anyMatch(Outcome.Ok.class::isInstance));
-            var refused = Outcome.refused(Refusal.TOO_MANY_REQUESTS);
+            var refused = Outcome.refused(EtcdError.TOO_MANY_REQUESTS);
             assertTrue(
                     outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Ok || outcome.equals(refused)),
                     outcomes::toString);
@@ -62,7 +62,7 @@ class LargeValuesTest {
             }
             answers.forEach(TestMember::ok);
             leader.awaitShortLog();
-            var log = leader.api().memory().of(Holder.LOG);
+            var log = leader.api().memory().of(Budget.LOG);
             TestCluster.await("a log of few bytes", () -> log.heldBytes() <= log.limitBytes());
             cluster.network.heal();
             assertEquals(VALUE, away.valueOf("k" + (PUTS - 1)));

@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
+import io.actd.actors.bootstrap.ClusterDescription;
+import io.actd.actors.bootstrap.ClusterDescription.Standing;
+import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.peer.PeerMessage;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.identity.History;
-import io.actd.actors.bootstrap.ClusterDirectory;
-import io.actd.actors.bootstrap.JoinMessage.Described;
-import io.actd.actors.bootstrap.RunningCluster;
-import io.actd.actors.bootstrap.RunningCluster.Standing;
-import io.actd.actors.peer.PeerMessage;
+import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.Feature;
 import io.actd.protocol.api.Member;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class LostDiskTest {
     @TempDir
     Path dir;
 
-    private static RunningCluster seenBy(TestMember member) {
+    private static ClusterDescription seenBy(TestMember member) {
         return ((Described) member.describe()).cluster();
     }
 
@@ -129,7 +129,7 @@ class LostDiskTest {
             var walDir = dir.resolve("m" + LOST).resolve("member").resolve("wal");
             var environment =
                     new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
-            DiskIdentity.of(environment, walDir).begin(History.forced(5, 0), environment, walDir);
+            DiskIdentity.of(environment, walDir).begin(Incarnation.forced(5, 0), environment, walDir);
             ok(cluster.leaderAmong(cluster.without(stranger)).put("later", "v"));
             stranger.start();
             TestCluster.await("refused", () -> stranger.work.count("receive failed") > 5);

@@ -3,10 +3,10 @@ package io.actd.actors.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.actors.corruption.CorruptionChecks;
 import io.actd.actors.bootstrap.ClusterDirectory;
+import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.peer.Network;
+import io.actd.actors.peer.InMemoryNetwork;
 import io.actd.actors.peer.PeerConfig;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVResponse;
@@ -44,13 +44,13 @@ final class TestCluster implements AutoCloseable {
 
     private static final MemberConfig.Reconfiguration UNCHECKED = new MemberConfig.Reconfiguration(false, 1);
 
-    final Network network = new Network();
+    final InMemoryNetwork network = new InMemoryNetwork();
     private final Path dir;
     private final MemberConfig.Reconfiguration reconfiguration;
     private final Duration electionTimeout;
     private final Map<Long, TestMember> members = new TreeMap<>();
     private String unequalBecause = "";
-    private CorruptionChecks corruptionChecks = CorruptionChecks.NONE;
+    private CorruptionCheckSettings corruptionChecks = CorruptionCheckSettings.NONE;
 
     private TestCluster(Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
@@ -72,7 +72,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Three members that look for corrupt stores. */
-    static TestCluster ofThree(Path dir, CorruptionChecks checks) {
+    static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
         cluster.corruptionChecks = checks;
         var founders = List.of(founder(1), founder(2), founder(3));

@@ -9,30 +9,34 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.actd.persistence.backend.Engine;
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reply;
-import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
-import io.actd.persistence.identity.DiskIdentity;
+import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.member.MemberParts;
-import io.actd.actors.member.Storage;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.StorageSettings;
 import io.actd.actors.peer.NoTls;
 import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.TcpNetwork;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchResponseSink;
+import io.actd.actors.watch.WatchStream;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -48,10 +52,6 @@ import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.persistence.state.Command;
-import io.actd.actors.watch.WatchHub;
-import io.actd.actors.watch.WatchOutlet;
-import io.actd.actors.watch.WatchStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -83,7 +83,7 @@ final class TestMember {
     /** Failpoints at which it can die; the same after each start. */
     final Failpoints failpoints = new Failpoints();
     /** The work that it reports; the same object after each start. */
-    final ReportedWork work = new ReportedWork();
+    final RecordedMetrics work = new RecordedMetrics();
 
     private final MemberConfig config;
     /** Null if it uses sockets. */
@@ -117,7 +117,8 @@ final class TestMember {
         ready = new CompletableFuture<>();
         if (network == null) sockets = new TcpNetwork(work, environment(), new NoTls(), urls -> {});
         var peers = Objects.requireNonNullElse(network, sockets);
-        var parts = new MemberParts(environment(), new Storage(Engine.NATIVE, WAL_SEGMENT_BYTES), peers, work);
+        var parts = new MemberDependencies(
+                environment(), new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES), peers, work);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
         try {
@@ -135,7 +136,11 @@ final class TestMember {
 
     private Environment environment() {
         return new Environment(
-                Clock.system(), new SystemDisk(), new SplittableRandom(id), failpoints, Memory.ofHeap(HEAP_BYTES));
+                Clock.system(),
+                new SystemDisk(),
+                new SplittableRandom(id),
+                failpoints,
+                MemoryBudgets.ofHeap(HEAP_BYTES));
     }
 
     private ActorSystem<Member.Command> system() {
@@ -226,7 +231,7 @@ final class TestMember {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void refused(EtcdError refusal) {
                 reply.done(Outcome.refused(refusal));
             }
         }));
@@ -292,7 +297,7 @@ final class TestMember {
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         api().watchHub()
                 .tell(new WatchHub.Open(
-                        new WatchOutlet() {
+                        new WatchResponseSink() {
                             @Override
                             public void send(List<WatchResponse> responses) {
                                 for (var response : responses) {
@@ -304,7 +309,7 @@ final class TestMember {
                             }
 
                             @Override
-                            public void fail(Refusal refusal) {
+                            public void fail(EtcdError refusal) {
                                 values.add("ended: " + refusal);
                             }
                         },
@@ -330,7 +335,7 @@ final class TestMember {
     void corrupt(String key, String value) {
         var store = config.dataDir().resolve("member").resolve("snap").resolve(stores().getFirst());
         var changed = new WriteBatch();
-        try (var engine = Engine.NATIVE.open(store, environment())) {
+        try (var engine = BackendFactory.NATIVE.open(store, environment())) {
             try (var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
                 while (rows.next()) {
                     var pair = KeyValue.parseFrom(rows.value());
@@ -362,7 +367,7 @@ final class TestMember {
 
     // ---- answers
 
-    private static CompletableFuture<Outcome> ask(Consumer<Reply> question) {
+    private static CompletableFuture<Outcome> ask(Consumer<ResponseCallback> question) {
         var answer = new CompletableFuture<Outcome>();
         question.accept(answer::complete);
         return answer;
@@ -383,7 +388,7 @@ final class TestMember {
         assertInstanceOf(Outcome.Ok.class, outcome, outcome::toString);
     }
 
-    static void refused(Refusal refusal, CompletableFuture<Outcome> answer) {
+    static void refused(EtcdError refusal, CompletableFuture<Outcome> answer) {
         assertEquals(Outcome.refused(refusal), answered(answer));
     }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Spec L-2, L-4, L-5, L-8, L-12: when leases end. */
 class LessorExpiryTest {
-    private final LeaseEnvironment environment = LeaseEnvironment.leading();
+    private final LessorFixture environment = LessorFixture.leading();
 
     @AfterEach
     void close() {
@@ -45,7 +45,7 @@ class LessorExpiryTest {
     void leaseThatEndedWhileTheProcessSlept_waitsForProofOfLeadershipOnly() { // spec L-5, L-13
         environment.grant(1, 5);
         environment.sleep(Duration.ofSeconds(6));
-        environment.pass(LeaseEnvironment.SETTINGS.tick());
+        environment.pass(LessorFixture.SETTINGS.tick());
         assertFalse(environment.exists(1));
     }
 
@@ -115,7 +115,7 @@ class LessorExpiryTest {
     @Test
     void refusedRevocation_isTriedAgain() { // spec L-5, faults L7
         environment.grant(1, 5);
-        environment.member.refuseProposals(Refusal.TOO_MANY_REQUESTS);
+        environment.member.refuseProposals(EtcdError.TOO_MANY_REQUESTS);
         environment.passSeconds(8);
         assertTrue(environment.exists(1));
         environment.member.refuseProposals(null);
@@ -148,7 +148,7 @@ class LessorExpiryTest {
         environment.settle();
         assertFalse(waiting.isDone());
         environment.member.releaseProposals();
-        var answer = LeaseEnvironment.ok(LeaseKeepAliveResponse.class, waiting);
+        var answer = LessorFixture.ok(LeaseKeepAliveResponse.class, waiting);
         assertEquals(0, answer.getTTL());
         assertEquals(1, answer.getID());
         assertNull(environment.member.state().store().getAt(ByteString.copyFromUtf8("late"), 99));
@@ -163,8 +163,7 @@ class LessorExpiryTest {
         environment.settle();
         assertFalse(waiting.isDone());
         environment.pass(Duration.ofMillis(500));
-        assertEquals(
-                0, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, waiting).getTTL());
+        assertEquals(0, LessorFixture.ok(LeaseKeepAliveResponse.class, waiting).getTTL());
     }
 
     @Test

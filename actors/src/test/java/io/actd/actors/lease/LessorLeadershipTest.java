@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.protocol.Refusal;
+import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseKeepAliveResponse;
-import io.actd.persistence.testkit.MemoryBackend;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Spec L-5 to L-7, L-12, L-13, L-18: leaders come and go. */
 class LessorLeadershipTest {
-    private final LeaseEnvironment environment = new LeaseEnvironment();
+    private final LessorFixture environment = new LessorFixture();
 
     @AfterEach
     void close() {
@@ -28,9 +28,9 @@ class LessorLeadershipTest {
         environment.grant(1, 5);
         environment.passSeconds(60);
         assertTrue(environment.exists(1));
-        LeaseEnvironment.assertRefused(Refusal.NOT_LEADER, environment.keepAliveLater(1));
-        LeaseEnvironment.assertRefused(
-                Refusal.NOT_LEADER, environment.ask(reply -> new Lessor.TimeToLive(1, false, reply)));
+        LessorFixture.assertRefused(EtcdError.NOT_LEADER, environment.keepAliveLater(1));
+        LessorFixture.assertRefused(
+                EtcdError.NOT_LEADER, environment.ask(reply -> new Lessor.TimeToLive(1, false, reply)));
         assertEquals(List.of(1L), environment.leases());
     }
 
@@ -56,7 +56,7 @@ class LessorLeadershipTest {
         assertFalse(keepAlive.isDone());
         environment.member.releaseReads();
         assertEquals(
-                10, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                10, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
         assertEquals(11, environment.timeToLive(1).getTTL());
     }
 
@@ -67,16 +67,16 @@ class LessorLeadershipTest {
         environment.promote(2);
         var keepAlive = environment.keepAliveLater(1);
         environment.settle();
-        environment.member.refuseReads(Refusal.TIMEOUT);
+        environment.member.refuseReads(EtcdError.TIMEOUT);
         environment.member.releaseReads();
         assertEquals(
-                10, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                10, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
 
         environment.demote(3);
         environment.promote(4);
         var refused = environment.keepAliveLater(1);
         environment.pass(Duration.ofMillis(500));
-        LeaseEnvironment.assertRefused(Refusal.NOT_PRIMARY_LESSOR, refused);
+        LessorFixture.assertRefused(EtcdError.NOT_PRIMARY_LESSOR, refused);
         environment.member.refuseReads(null);
         environment.pass(Duration.ofMillis(500));
         assertEquals(10, environment.keepAlive(1).getTTL());
@@ -91,7 +91,7 @@ class LessorLeadershipTest {
         var waiting = environment.keepAliveLater(1);
         environment.settle();
         environment.demote(3);
-        LeaseEnvironment.assertRefused(Refusal.LEADER_CHANGED, waiting);
+        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, waiting);
         environment.member.releaseProposals(); // the revocation under way ends
         assertFalse(environment.exists(1));
         environment.grant(2, 5);
@@ -111,8 +111,8 @@ class LessorLeadershipTest {
         var question = environment.ask(reply -> new Lessor.TimeToLive(1, false, reply));
         environment.settle();
         environment.demote(0);
-        LeaseEnvironment.assertRefused(Refusal.LEADER_CHANGED, keepAlive);
-        LeaseEnvironment.assertRefused(Refusal.LEADER_CHANGED, question);
+        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, keepAlive);
+        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, question);
     }
 
     @Test
@@ -129,7 +129,7 @@ class LessorLeadershipTest {
         assertEquals(List.of(), environment.member.takeProposed());
         environment.member.releaseReads();
         assertEquals(
-                60, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                60, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
         environment.passSeconds(1);
         assertFalse(environment.exists(1));
     }
@@ -142,25 +142,24 @@ class LessorLeadershipTest {
         environment.settle();
         assertFalse(early.isDone());
         environment.promote(2);
-        assertEquals(
-                10, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, early).getTTL());
+        assertEquals(10, LessorFixture.ok(LeaseKeepAliveResponse.class, early).getTTL());
         environment.demote(0);
         environment.member.lead(3);
         var lost = environment.keepAliveLater(1);
         environment.settle();
         environment.member.follow(0, 4);
         environment.pass(Duration.ofMillis(500));
-        LeaseEnvironment.assertRefused(Refusal.LEADER_CHANGED, lost);
+        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, lost);
     }
 
     @Test
     void restartedMember_knowsItsLeases() { // spec L-18
         var engine = new MemoryBackend();
-        try (var before = new LeaseEnvironment(new DirectMember(engine))) {
+        try (var before = new LessorFixture(new SingleMemberLog(engine))) {
             before.grant(1, 100);
             before.put("k", 1);
             before.member.flush();
-            try (var after = new LeaseEnvironment(new DirectMember(engine))) {
+            try (var after = new LessorFixture(new SingleMemberLog(engine))) {
                 after.promote(3);
                 assertEquals(101, after.timeToLive(1).getTTL());
                 assertEquals(1, after.timeToLive(1).getKeysCount());
@@ -204,8 +203,7 @@ class LessorLeadershipTest {
         assertFalse(keepAlive.isDone());
         environment.member.releaseProposals();
         assertEquals(
-                1000,
-                LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                1000, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
         assertEquals(List.of(LeaseCheckpoint.newBuilder().setID(1).build()), checkpoints());
         environment.keepAlive(1);
         assertEquals(List.of(), environment.member.takeProposed()); // nothing left to clear
@@ -232,7 +230,7 @@ class LessorLeadershipTest {
         environment.grant(1, 1000);
         environment.passSeconds(301);
         environment.member.follow(3, 3);
-        LeaseEnvironment.assertRefused(Refusal.LEADER_CHANGED, environment.keepAliveLater(1));
+        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, environment.keepAliveLater(1));
     }
 
     private List<LeaseCheckpoint> checkpoints() {
@@ -266,8 +264,7 @@ class LessorLeadershipTest {
         environment.passSeconds(302);
         environment.member.releaseProposals();
         assertEquals(
-                2000,
-                LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                2000, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
         environment.demote(3);
         environment.promote(4);
         assertEquals(2001, environment.timeToLive(1).getTTL());
@@ -318,6 +315,6 @@ class LessorLeadershipTest {
         environment.settle();
         environment.member.releaseProposals();
         assertEquals(
-                0, LeaseEnvironment.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
+                0, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
     }
 }

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.actors.lease.SingleMemberLog;
+import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.actors.lease.DirectMember;
-import io.actd.actors.member.MemberConfig.AutoCompaction;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Spec C-7, OP-93. The test plays the timer. */
 class AutoCompactorTest {
-    private final DirectMember member = new DirectMember();
+    private final SingleMemberLog member = new SingleMemberLog();
 
     @AfterEach
     void close() {
@@ -77,7 +77,7 @@ class AutoCompactorTest {
     }
 
     private static Environment environment() {
-        return new Environment(Clock.system(), DirectMember.noDisk(), new SplittableRandom(1), new Failpoints());
+        return new Environment(Clock.system(), SingleMemberLog.noDisk(), new SplittableRandom(1), new Failpoints());
     }
 
     private static MemberConfig config(AutoCompaction mode) {
@@ -105,7 +105,7 @@ class AutoCompactorTest {
                 mode,
                 MemberConfig.Reconfiguration.DEFAULTS,
                 ServerVersion.CURRENT.toString(),
-                CorruptionChecks.NONE);
+                CorruptionCheckSettings.NONE);
     }
 
     private void puts(int count) {
@@ -165,7 +165,7 @@ class AutoCompactorTest {
     void failedPeriodicCompaction_isTriedAtTheNextSample() {
         var compactor = new Running(new AutoCompaction.Periodic(Duration.ofHours(1)), Duration.ofMinutes(6)).leading();
         compactor.ticks(9, 10);
-        member.refuseProposals(Refusal.TIMEOUT);
+        member.refuseProposals(EtcdError.TIMEOUT);
         assertEquals(List.of(1L), compactor.ticks(1, 10));
         assertEquals(List.of(11L), compactor.ticks(1, 10));
         member.refuseProposals(null);

@@ -5,18 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.Engine;
-import io.actd.actors.corruption.CorruptionChecks;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadTask;
+import io.actd.actors.corruption.CorruptionCheckSettings;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
+import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmType;
@@ -28,8 +30,6 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
-import io.actd.persistence.testkit.MemoryBackend;
-import io.actd.persistence.testkit.SimulatedDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +67,7 @@ class MemberTest {
 
     private record Running(ActorSystem<io.actd.actors.member.Member.Command> system, MemberApi api) {}
 
-    private Running start(Storage storage) throws Exception {
+    private Running start(StorageSettings storage) throws Exception {
         var self = Member.newBuilder()
                 .setID(0x2e1259d415f2a040L)
                 .setName("m1")
@@ -98,7 +98,7 @@ class MemberTest {
                 MemberConfig.AutoCompaction.Off.INSTANCE,
                 MemberConfig.Reconfiguration.DEFAULTS,
                 ServerVersion.CURRENT.toString(),
-                CorruptionChecks.NONE);
+                CorruptionCheckSettings.NONE);
         var environment = new Environment(Clock.system(), disk, new Random(7), failpoints);
         var ready = new CompletableFuture<MemberApi>();
         var system = ActorSystem.create(
@@ -160,7 +160,7 @@ class MemberTest {
 
     private static void awaitAlarm(MemberApi api) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!SpaceAlarm.isRaised(api)) {
+        while (!NoSpaceAlarm.isRaised(api)) {
             assertTrue(System.nanoTime() - deadline < 0, "waited in vain for the alarm");
             TimeUnit.MILLISECONDS.sleep(5);
         }
@@ -178,7 +178,7 @@ class MemberTest {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void refused(EtcdError refusal) {
                 answered.complete(Outcome.refused(refusal));
             }
         });
@@ -188,7 +188,7 @@ class MemberTest {
 
     @Test
     void putThenStopAndStart_valueRevisionAndTermAreThere() throws Exception {
-        var first = start(Storage.DEFAULT);
+        var first = start(StorageSettings.DEFAULT);
         var ok = assertInstanceOf(
                 Outcome.Ok.class, put(first.api(), "foo", "bar").get(10, TimeUnit.SECONDS));
         assertEquals(2, ((PutResponse) ok.response()).getHeader().getRevision()); // spec R-1
@@ -196,7 +196,7 @@ class MemberTest {
         long term = first.api().status().term();
         stop(first);
 
-        var second = start(Storage.DEFAULT);
+        var second = start(StorageSettings.DEFAULT);
         var found = get(second.api(), "foo");
         assertEquals("bar", found.getKvs(0).getValue().toStringUtf8());
         assertEquals(2, found.getHeader().getRevision()); // spec R-9
@@ -207,7 +207,7 @@ class MemberTest {
 
     @Test
     void lists_useAtMostHalfOfTheProcessors() throws Exception {
-        var running = start(Storage.DEFAULT);
+        var running = start(StorageSettings.DEFAULT);
         var threads = ConcurrentHashMap.<Thread>newKeySet();
         var parts = Stream.generate(() -> CompletableFuture.runAsync(
                         () -> threads.add(Thread.currentThread()), running.api().listExecutor()))
@@ -220,7 +220,7 @@ class MemberTest {
 
     @Test
     void everyCallerThatStopsTheMember_isTold() throws Exception {
-        var running = start(Storage.DEFAULT);
+        var running = start(StorageSettings.DEFAULT);
         // Holds up the thread that writes the store, so that the member can not stop between the two requests.
         var held = new CompletableFuture<Void>();
         var asked = new CompletableFuture<Void>();
@@ -239,7 +239,7 @@ class MemberTest {
     @Test
     void storeLosesEverythingUnflushed_logBringsItBack() throws Exception {
         var memory = new MemoryBackend();
-        var storage = Storage.DEFAULT.withEngine((directory, environment) -> memory);
+        var storage = StorageSettings.DEFAULT.withEngine((directory, environment) -> memory);
         var first = start(storage);
         var answers = new ArrayList<CompletableFuture<Outcome>>();
         for (int i = 0; i < 5000; i++) answers.add(put(first.api(), "k" + i % 100, "v" + i));
@@ -257,13 +257,13 @@ class MemberTest {
 
     @Test
     void failedLogWrite_stopsTheMemberAndAnswersEverybody() throws Exception {
-        var running = start(Storage.DEFAULT);
+        var running = start(StorageSettings.DEFAULT);
         failpoints.arm("wal-after-write-before-sync", name -> {
             throw new java.io.UncheckedIOException(new java.io.IOException("injected"));
         });
         var refused = assertInstanceOf(
                 Outcome.Refused.class, put(running.api(), "foo", "bar").get(20, TimeUnit.SECONDS));
-        assertEquals(Refusal.STOPPED, refused.refusal());
+        assertEquals(EtcdError.STOPPED, refused.refusal());
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
     }
 
@@ -274,14 +274,15 @@ class MemberTest {
         disk = small;
         diskReserveBytes = 1 << 20;
         var engine = new MemoryBackend();
-        var running = start(new Storage((directory, environment) -> engine, 64 << 10));
+        var running = start(new StorageSettings((directory, environment) -> engine, 64 << 10));
         var api = running.api();
         ok(put(api, "foo", "bar"));
         ok(put(api, "baz", "bar"));
 
         small.limitTo(1 << 20);
         awaitAlarm(api);
-        assertEquals(Outcome.refused(Refusal.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
+        assertEquals(
+                Outcome.refused(EtcdError.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
         assertEquals("bar", get(api, "foo").getKvs(0).getValue().toStringUtf8());
         ok(delete(api, "foo"));
         ok(disarm(api));
@@ -299,9 +300,9 @@ class MemberTest {
         disk = small;
         Files.createDirectories(dir.resolve("member").resolve("snap")); // LevelDB uses the real disk
         var opened = new ArrayList<Backend>();
-        var storage = new Storage(
+        var storage = new StorageSettings(
                 (directory, environment) -> {
-                    opened.add(Engine.NATIVE.open(directory, environment));
+                    opened.add(BackendFactory.NATIVE.open(directory, environment));
                     return opened.getLast();
                 },
                 64 << 10);
@@ -310,7 +311,7 @@ class MemberTest {
         small.limitTo(0);
         ok(put(running.api(), "foo", "still in the log"));
         assertEquals(
-                MemberEnd.FAILED, running.api().ended().toCompletableFuture().get(20, TimeUnit.SECONDS));
+                ExitReason.FAILED, running.api().ended().toCompletableFuture().get(20, TimeUnit.SECONDS));
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
 
         opened.getLast().close(); // as if its process had ended

@@ -3,9 +3,9 @@ package io.actd.actors.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.actd.actors.api.Connections;
 import io.actd.actors.api.MemberChange;
-import io.actd.protocol.Refusal;
+import io.actd.actors.api.PeerConnections;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Spec M-7, OP-55, OP-56: one test for each row of the table. This member is number 1. */
 class ReconfigurationChecksTest {
     private final ManualClock clock = ManualClock.nearOverflow();
-    private final Connections connections = new Connections(clock, Duration.ofSeconds(2));
+    private final PeerConnections connections = new PeerConnections(clock, Duration.ofSeconds(2));
     private final ReconfigurationChecks checks = new ReconfigurationChecks(1, connections);
     private final List<Member> members = new ArrayList<>();
 
@@ -39,13 +39,13 @@ class ReconfigurationChecksTest {
         }
     }
 
-    private @Nullable Refusal add(boolean learner) {
+    private @Nullable EtcdError add(boolean learner) {
         var change = new MemberChange.Add(
                 Member.newBuilder().setID(9).setIsLearner(learner).build());
         return checks.check(change, members);
     }
 
-    private @Nullable Refusal remove(long id) {
+    private @Nullable EtcdError remove(long id) {
         return checks.check(new MemberChange.Remove(id), members);
     }
 
@@ -54,14 +54,14 @@ class ReconfigurationChecksTest {
         voters(1, 1);
         assertNull(add(false));
         assertNull(add(true));
-        assertEquals(Refusal.NOT_ENOUGH_STARTED, remove(1));
+        assertEquals(EtcdError.NOT_ENOUGH_STARTED, remove(1));
     }
 
     @Test
     void voterIsAdded_onlyIfEnoughAreStarted_learnersDoNotMatter() {
         voters(2, 3);
         connectedForLong(2, 3);
-        assertEquals(Refusal.NOT_ENOUGH_STARTED, add(false));
+        assertEquals(EtcdError.NOT_ENOUGH_STARTED, add(false));
         assertNull(add(true));
     }
 
@@ -70,8 +70,8 @@ class ReconfigurationChecksTest {
         voters(3, 3);
         connectedForLong(2);
         connections.heard(3);
-        assertEquals(Refusal.UNHEALTHY, add(false));
-        assertEquals(Refusal.UNHEALTHY, add(true));
+        assertEquals(EtcdError.UNHEALTHY, add(false));
+        assertEquals(EtcdError.UNHEALTHY, add(true));
         connectedForLong(2, 3);
         assertNull(add(false));
     }
@@ -83,7 +83,7 @@ class ReconfigurationChecksTest {
         clock.pass(Duration.ofSeconds(3));
         connections.heard(2);
         connections.heard(3);
-        assertEquals(Refusal.UNHEALTHY, add(true));
+        assertEquals(EtcdError.UNHEALTHY, add(true));
     }
 
     @Test
@@ -91,8 +91,8 @@ class ReconfigurationChecksTest {
         voters(3, 3);
         connectedForLong(2);
         assertNull(remove(3));
-        assertEquals(Refusal.UNHEALTHY, remove(2));
-        assertEquals(Refusal.UNHEALTHY, remove(1));
+        assertEquals(EtcdError.UNHEALTHY, remove(2));
+        assertEquals(EtcdError.UNHEALTHY, remove(1));
         connectedForLong(2, 3);
         assertNull(remove(2));
         assertNull(remove(1));
@@ -102,7 +102,7 @@ class ReconfigurationChecksTest {
     void voterIsRemoved_onlyIfEnoughOfTheRestAreStarted() {
         voters(2, 3);
         connectedForLong(2, 3);
-        assertEquals(Refusal.NOT_ENOUGH_STARTED, remove(2));
+        assertEquals(EtcdError.NOT_ENOUGH_STARTED, remove(2));
         assertNull(remove(3)); // the remaining two are started
     }
 
@@ -111,7 +111,7 @@ class ReconfigurationChecksTest {
         voters(1, 3);
         member(4, "", true);
         assertNull(remove(4));
-        assertEquals(Refusal.NOT_ENOUGH_STARTED, checks.check(new MemberChange.Promote(4), members));
+        assertEquals(EtcdError.NOT_ENOUGH_STARTED, checks.check(new MemberChange.Promote(4), members));
         members.clear();
         voters(2, 3);
         assertNull(checks.check(new MemberChange.Promote(4), members));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.peer.PeerProto.Envelope;
 import io.actd.raft.Entry;
 import io.actd.raft.Message;
@@ -40,7 +40,7 @@ class MessageCodecTest {
     void messageOfEveryType_survivesTheWire() throws Exception {
         var types = EnumSet.of(Envelope.BodyCase.BODY_NOT_SET);
         var channel = new EmbeddedChannel(new FrameDecoder());
-        for (var message : Samples.all().toList()) {
+        for (var message : SampleMessages.all().toList()) {
             channel.writeInbound(Unpooled.wrappedBuffer(frame(MessageCodec.encode(message))));
             var envelope = Envelope.parseFrom(channel.<ByteBuf>readInbound().nioBuffer());
             assertEquals(message, MessageCodec.decode(envelope, 1, 2));
@@ -51,7 +51,7 @@ class MessageCodecTest {
 
     @Test
     void changedBit_failsTheChecksum() {
-        var frame = frame(MessageCodec.encode(new PeerMessage.Raft(Samples.append(80, "put a", "add"))));
+        var frame = frame(MessageCodec.encode(new PeerMessage.Raft(SampleMessages.append(80, "put a", "add"))));
         for (int i = Integer.BYTES; i < frame.length; i++) {
             var damaged = frame.clone();
             damaged[i] ^= (byte) (1 << i % 8);
@@ -62,7 +62,7 @@ class MessageCodecTest {
 
     @Test
     void longFrame_holdsTheBudgetUntilItIsCompleteOrClosed() {
-        var frame = frame(MessageCodec.encode(Samples.hugeAppend(600_000)));
+        var frame = frame(MessageCodec.encode(SampleMessages.hugeAppend(600_000)));
         var budget = new Semaphore(1_000_000);
         var channels = Stream.generate(FrameDecoder::new)
                 .limit(3)
@@ -84,7 +84,7 @@ class MessageCodecTest {
     @Test
     void nonsense_breaksNoInvariant() {
         var random = new SplittableRandom(7);
-        Samples.all().forEach(message -> {
+        SampleMessages.all().forEach(message -> {
             for (int i = 0; i < 300; i++) {
                 var bytes = MessageCodec.encode(message).toByteArray();
                 bytes[random.nextInt(bytes.length)] = (byte) (random.nextBoolean() ? 0 : random.nextInt());
@@ -102,7 +102,7 @@ class MessageCodecTest {
         var envelope = Envelope.newBuilder();
         envelope.getLeaderResponseBuilder().setId(8).setError(99_999);
         assertEquals(
-                new PeerMessage.LeaderAnswer(1, 2, 8, ByteString.EMPTY, Refusal.NOT_CAPABLE),
+                new PeerMessage.LeaderAnswer(1, 2, 8, ByteString.EMPTY, EtcdError.NOT_CAPABLE),
                 MessageCodec.decode(envelope.build(), 1, 2));
     }
 
@@ -111,12 +111,12 @@ class MessageCodecTest {
     void frame_isLengthMessageAndChecksum() {
         assertEquals(
                 "0000000a" + "080732020850" + "9d22a780",
-                HexFormat.of().formatHex(frame(MessageCodec.encode(Samples.heartbeat(1, 2, 80)))));
+                HexFormat.of().formatHex(frame(MessageCodec.encode(SampleMessages.heartbeat(1, 2, 80)))));
     }
 
     @Test
     void longestCommand_fitsIntoAFrame() {
-        var append = Samples.appendOf(PeerMessage.MAX_COMMAND_BYTES >> 20, 1 << 20);
+        var append = SampleMessages.appendOf(PeerMessage.MAX_COMMAND_BYTES >> 20, 1 << 20);
         assertTrue(MessageCodec.encode(append).getSerializedSize() <= FrameDecoder.MAX_MESSAGE_BYTES);
     }
 

@@ -1,6 +1,6 @@
 package io.actd.actors.peer;
 
-import static io.actd.actors.peer.Samples.heartbeat;
+import static io.actd.actors.peer.SampleMessages.heartbeat;
 import static io.actd.actors.peer.TcpMember.count;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -66,7 +66,8 @@ class PeerPortTest {
     private Socket openChannel(long memberId) throws IOException {
         var request = HandshakeRequest.newBuilder();
         request.getOpenChannelBuilder()
-                .setSender(Hello.newBuilder().setHistoryId(Samples.CLUSTER).setMemberId(memberId))
+                .setSender(
+                        Hello.newBuilder().setHistoryId(SampleMessages.CLUSTER).setMemberId(memberId))
                 .setTo(2)
                 .setType(ChannelType.STREAM);
         var socket = connect(PREFACE, frame(request.build()));

@@ -5,8 +5,8 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.Memory.Holder;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.testkit.Ports;
 import java.io.IOException;
@@ -46,10 +46,14 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
             """);
 
     private final Environment environment = new Environment(
-            Clock.system(), new SystemDisk(), new SplittableRandom(), new Failpoints(), Memory.ofHeap(256 << 20));
+            Clock.system(),
+            new SystemDisk(),
+            new SplittableRandom(),
+            new Failpoints(),
+            MemoryBudgets.ofHeap(256 << 20));
 
     /** Memory of the messages that wait for other members. */
-    final Memory.Share toPeers = environment.memory().of(Holder.PEERS);
+    final MemoryBudgets.Share toPeers = environment.memory().of(Budget.PEERS);
 
     final BlockingQueue<PeerMessage> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<PeerMessage> unsent = new LinkedBlockingQueue<>();
@@ -93,11 +97,11 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     static TcpMember start(long memberId, String url) {
-        return new TcpMember(Samples.CLUSTER, memberId, url, false);
+        return new TcpMember(SampleMessages.CLUSTER, memberId, url, false);
     }
 
     static TcpMember startWithCluster(long memberId) {
-        return new TcpMember(Samples.CLUSTER, memberId, freeUrl(), true);
+        return new TcpMember(SampleMessages.CLUSTER, memberId, freeUrl(), true);
     }
 
     /** Stops this member and starts it again at the same address. */
@@ -120,7 +124,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         return new PeerAddress(self.memberId(), List.of(url));
     }
 
-    ClusterSight sight() {
+    Reachability sight() {
         return network.sight();
     }
 
@@ -128,14 +132,14 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     void awaitChannelsTo(TcpMember other) throws InterruptedException {
         long from = self.memberId();
         long to = other.self.memberId();
-        for (var probe : List.of(Samples.heartbeat(from, to, 4711), Samples.chunk(from, to, 4711, 0))) {
+        for (var probe : List.of(SampleMessages.heartbeat(from, to, 4711), SampleMessages.chunk(from, to, 4711, 0))) {
             await(() -> {
                 transport.send(probe);
                 return other.inbox.contains(probe);
             });
             var last = probe instanceof PeerMessage.Raft
-                    ? Samples.heartbeat(from, to, 4712)
-                    : Samples.chunk(from, to, 4712, 0);
+                    ? SampleMessages.heartbeat(from, to, 4712)
+                    : SampleMessages.chunk(from, to, 4712, 0);
             transport.send(last);
             while (!other.receive().equals(last)) continue;
         }

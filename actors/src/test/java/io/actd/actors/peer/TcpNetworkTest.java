@@ -1,6 +1,6 @@
 package io.actd.actors.peer;
 
-import static io.actd.actors.peer.Samples.heartbeat;
+import static io.actd.actors.peer.SampleMessages.heartbeat;
 import static io.actd.actors.peer.TcpMember.count;
 import static io.actd.actors.peer.TcpMember.freeUrl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.actd.testkit.Cable;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
@@ -48,8 +48,8 @@ class TcpNetworkTest {
     }
 
     /** Member 1 dials member 2 through a proxy, and member 2 cannot dial. */
-    private Cable connectThroughProxy() throws Exception {
-        var proxy = closedLater(new Cable(two.url));
+    private TcpProxy connectThroughProxy() throws Exception {
+        var proxy = closedLater(new TcpProxy(two.url));
         two.knows(1, freeUrl());
         one.knows(2, proxy.url());
         assertBothDirections(one, two);
@@ -60,8 +60,8 @@ class TcpNetworkTest {
     void everyMessage_arrivesUnchangedAndInOrder_alsoTheLastBeforeAStop() throws Exception {
         TcpMember.meet(one, two);
         one.awaitChannelsTo(two);
-        var sent = new ArrayList<>(List.of(Samples.hugeAppend(4 << 20)));
-        Samples.all()
+        var sent = new ArrayList<>(List.of(SampleMessages.hugeAppend(4 << 20)));
+        SampleMessages.all()
                 .filter(message -> !(message instanceof PeerMessage.SnapshotChunk))
                 .forEach(sent::add);
         sent.forEach(one.transport::send);
@@ -163,7 +163,7 @@ class TcpNetworkTest {
         var proxy = connectThroughProxy();
         one.unsent.clear();
         proxy.mute();
-        var append = Samples.hugeAppend(1 << 20);
+        var append = SampleMessages.hugeAppend(1 << 20);
         for (int i = 0; i < 100; i++) one.transport.send(append);
         for (int i = 0; i < 2000; i++) one.transport.send(heartbeat(1, 2, i));
         one.await(() -> one.unsent.contains(heartbeat(1, 2, 1999)));
@@ -221,7 +221,7 @@ class TcpNetworkTest {
         TcpMember.meet(one, two);
         one.awaitChannelsTo(two);
         long before = count(one.sendFailures, 2);
-        one.transport.send(Samples.appendOf(257, 1 << 20));
+        one.transport.send(SampleMessages.appendOf(257, 1 << 20));
         one.transport.send(heartbeat(1, 2, 1));
         assertEquals(heartbeat(1, 2, 1), two.receive());
         assertEquals(before + 1, count(one.sendFailures, 2));

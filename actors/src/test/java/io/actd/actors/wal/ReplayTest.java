@@ -2,12 +2,12 @@ package io.actd.actors.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.wal.WalBatch;
+import io.actd.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,12 +34,12 @@ class ReplayTest {
         replay.add(new WalBatch(entries(2, 3, 4), new HardState(2, 2, 2), null, true));
         var expected = entries(1, 1, 2);
         expected.addAll(entries(2, 3, 4));
-        assertEquals(new WalWriter.Recovered(new HardState(2, 2, 2), SnapshotMark.NONE, expected), replay.finish());
+        assertEquals(new WalWriter.Recovered(new HardState(2, 2, 2), SnapshotMetadata.NONE, expected), replay.finish());
     }
 
     @Test
     void whatTheMarkCovers_isLeftOut() {
-        var mark = new SnapshotMark(3, 1, THREE);
+        var mark = new SnapshotMetadata(3, 1, THREE);
         replay.add(new WalBatch(entries(1, 1, 5), new HardState(1, 1, 4), null, true));
         replay.add(new WalBatch(List.of(), null, mark, true));
         assertEquals(new WalWriter.Recovered(new HardState(1, 1, 4), mark, entries(1, 4, 5)), replay.finish());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchProgressRequest;
@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The client of one Watch RPC. It may stop reading for a while. */
-final class WatchClient implements WatchOutlet {
+final class WatchClient implements WatchResponseSink {
     final BlockingQueue<WatchResponse> inbox = new LinkedBlockingQueue<>();
-    final BlockingQueue<Refusal> failures = new LinkedBlockingQueue<>();
+    final BlockingQueue<EtcdError> failures = new LinkedBlockingQueue<>();
     final AtomicInteger accepted = new AtomicInteger();
     /** Responses that were read from the store when they were sent. */
     final AtomicInteger stored = new AtomicInteger();
@@ -49,7 +49,7 @@ final class WatchClient implements WatchOutlet {
     }
 
     @Override
-    public void fail(Refusal refusal) {
+    public void fail(EtcdError refusal) {
         failures.add(refusal);
     }
 
@@ -86,11 +86,11 @@ final class WatchClient implements WatchOutlet {
     }
 
     static WatchCreateRequest.Builder watch(String key) {
-        return WatchCreateRequest.newBuilder().setKey(WatchEnvironment.bytes(key));
+        return WatchCreateRequest.newBuilder().setKey(WatchFixture.bytes(key));
     }
 
     static WatchCreateRequest.Builder watch(String key, String end) {
-        return watch(key).setRangeEnd(WatchEnvironment.bytes(end));
+        return watch(key).setRangeEnd(WatchFixture.bytes(end));
     }
 
     void create(WatchCreateRequest.Builder create) {

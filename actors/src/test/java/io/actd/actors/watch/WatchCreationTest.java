@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Spec W-1 to W-10. */
 class WatchCreationTest {
-    private final WatchEnvironment environment = new WatchEnvironment();
+    private final WatchFixture environment = new WatchFixture();
     private final WatchClient client = environment.open();
 
     @AfterEach
@@ -26,7 +26,7 @@ class WatchCreationTest {
     void created_carriesTheRevisionOfRegistration() { // spec W-6
         environment.puts(4);
         var answer = client.created(watch("k"));
-        assertEquals(WatchEnvironment.header(5), answer.getHeader());
+        assertEquals(WatchFixture.header(5), answer.getHeader());
         assertEquals(0, answer.getEventsCount());
         assertEquals("", answer.getCancelReason());
     }
@@ -48,7 +48,7 @@ class WatchCreationTest {
     @Test
     void emptyKey_isTheLowestKey() { // spec W-3
         client.created(WatchCreateRequest.newBuilder());
-        client.created(WatchCreateRequest.newBuilder().setRangeEnd(WatchEnvironment.bytes("\0")));
+        client.created(WatchCreateRequest.newBuilder().setRangeEnd(WatchFixture.bytes("\0")));
         environment.put("a", "1");
         client.expect(1, "PUT a@2");
         environment.put("\0", "1");
@@ -71,7 +71,7 @@ class WatchCreationTest {
     @Test
     void explicitId_mayBeUsedAgainAfterItsCancel() { // spec W-4, W-8
         client.created(watch("a").setWatchId(7));
-        expectRefused(watch("b").setWatchId(7), Refusal.WATCH_DUPLICATE_ID);
+        expectRefused(watch("b").setWatchId(7), EtcdError.WATCH_DUPLICATE_ID);
         client.cancel(7);
         assertTrue(client.next().getCanceled());
         client.created(watch("b").setWatchId(7));
@@ -82,7 +82,7 @@ class WatchCreationTest {
 
     @Test
     void otherNegativeIds_areFine_butMinusOneIsRefused() { // spec leases.md
-        expectRefused(watch("a").setWatchId(-1), Refusal.WATCH_DUPLICATE_ID);
+        expectRefused(watch("a").setWatchId(-1), EtcdError.WATCH_DUPLICATE_ID);
         assertEquals(-2, client.created(watch("a").setWatchId(-2)).getWatchId());
     }
 
@@ -116,7 +116,7 @@ class WatchCreationTest {
 
     @Test
     void negativeStart_isRefusedFirst() { // spec W-5, W-8, faults W8
-        expectRefused(watch("b", "a").setStartRevision(-1).setWatchId(-1), Refusal.COMPACTED);
+        expectRefused(watch("b", "a").setStartRevision(-1).setWatchId(-1), EtcdError.COMPACTED);
         environment.put("k", "2");
         client.created(watch("k"));
     }
@@ -124,16 +124,16 @@ class WatchCreationTest {
     @Test
     void emptyRange_isRefusedBeforeADuplicateId() { // spec W-8
         client.created(watch("k").setWatchId(5));
-        expectRefused(watch("b", "a").setWatchId(5), Refusal.WATCH_RANGE_EMPTY);
-        expectRefused(watch("a", "a"), Refusal.WATCH_RANGE_EMPTY);
+        expectRefused(watch("b", "a").setWatchId(5), EtcdError.WATCH_RANGE_EMPTY);
+        expectRefused(watch("a", "a"), EtcdError.WATCH_RANGE_EMPTY);
         client.created(watch("b", "\0"));
     }
 
-    private void expectRefused(WatchCreateRequest.Builder create, Refusal refusal) {
+    private void expectRefused(WatchCreateRequest.Builder create, EtcdError refusal) {
         client.create(create);
         assertEquals(
                 WatchResponse.newBuilder()
-                        .setHeader(WatchEnvironment.header(environment.store.revision()))
+                        .setHeader(WatchFixture.header(environment.store.revision()))
                         .setWatchId(-1)
                         .setCreated(true)
                         .setCanceled(true)
@@ -149,7 +149,7 @@ class WatchCreationTest {
         client.created(watch("k", "l").setStartRevision(3));
         assertEquals(
                 WatchResponse.newBuilder()
-                        .setHeader(WatchEnvironment.header(0))
+                        .setHeader(WatchFixture.header(0))
                         .setCanceled(true)
                         .setCompactRevision(4)
                         .build(),

@@ -1,7 +1,7 @@
 package io.actd.actors.watch;
 
 import static io.actd.actors.watch.WatchClient.watch;
-import static io.actd.actors.watch.WatchEnvironment.bytes;
+import static io.actd.actors.watch.WatchFixture.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Spec W-11 to W-19. */
 class WatchEventsTest {
-    private final WatchEnvironment environment = new WatchEnvironment();
+    private final WatchFixture environment = new WatchFixture();
     private final WatchClient client = environment.open();
 
     @AfterEach
@@ -152,7 +152,7 @@ class WatchEventsTest {
         for (var piece : pieces) {
             assertTrue(piece.getSerializedSize() < 2 << 20);
             assertEquals(0, piece.getWatchId());
-            assertEquals(WatchEnvironment.header(2), piece.getHeader());
+            assertEquals(WatchFixture.header(2), piece.getHeader());
             keys.addAll(WatchClient.texts(piece));
         }
         assertEquals(List.of("PUT k0@2", "PUT k1@2", "PUT k2@2", "PUT k3@2", "PUT k4@2"), keys);

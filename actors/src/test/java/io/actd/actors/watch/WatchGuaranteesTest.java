@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class WatchGuaranteesTest {
     private static final WatchSettings TIGHT = new WatchSettings(
-            WatchEnvironment.PROGRESS,
+            WatchFixture.PROGRESS,
             600,
             3,
             2000,
@@ -35,7 +35,7 @@ class WatchGuaranteesTest {
             1500,
             500,
             Integer.MAX_VALUE,
-            WatchEnvironment.waiting(20_000));
+            WatchFixture.waiting(20_000));
 
     private static final int STEPS = 1500;
 
@@ -48,7 +48,7 @@ class WatchGuaranteesTest {
     @MethodSource("seeds")
     void randomWeather_everyGuaranteeHolds(long seed) {
         try (ExecutorService disk = Executors.newSingleThreadExecutor();
-                var environment = new WatchEnvironment(TIGHT, disk)) {
+                var environment = new WatchFixture(TIGHT, disk)) {
             var run = new Run(environment, new SplittableRandom(seed));
             for (int step = 0; step < STEPS; step++) run.step();
             run.finish();
@@ -56,16 +56,16 @@ class WatchGuaranteesTest {
     }
 
     private static final class Run {
-        private final WatchEnvironment environment;
+        private final WatchFixture environment;
         private final SplittableRandom random;
-        private final EventRecord record = new EventRecord();
-        private final List<CheckedClient> clients = new ArrayList<>();
+        private final EventLog record = new EventLog();
+        private final List<VerifyingWatchClient> clients = new ArrayList<>();
         private long compacted;
 
-        Run(WatchEnvironment environment, SplittableRandom random) {
+        Run(WatchFixture environment, SplittableRandom random) {
             this.environment = environment;
             this.random = random;
-            for (int i = 0; i < 4; i++) clients.add(new CheckedClient(environment.open(), record));
+            for (int i = 0; i < 4; i++) clients.add(new VerifyingWatchClient(environment.open(), record));
         }
 
         void step() {
@@ -98,7 +98,7 @@ class WatchGuaranteesTest {
                     // Each key at most once in a revision, as the API requires of a txn (spec TX-4).
                     if (txn.events().stream().anyMatch(e -> e.getKv().getKey().equals(key))) continue;
                     if (random.nextInt(3) == 0) txn.delete(KeyRange.of(key, ByteString.EMPTY));
-                    else txn.put(key, WatchEnvironment.bytes("v" + random.nextInt(1000)), 0);
+                    else txn.put(key, WatchFixture.bytes("v" + random.nextInt(1000)), 0);
                 }
                 events.addAll(txn.events());
             });
@@ -121,16 +121,16 @@ class WatchGuaranteesTest {
         }
 
         /** Disconnects the client, and resumes its watches after the events that they had seen (spec W-30). */
-        private void replace(CheckedClient client) {
+        private void replace(VerifyingWatchClient client) {
             client.client.close();
             client.check();
-            var again = new CheckedClient(environment.open(), record);
+            var again = new VerifyingWatchClient(environment.open(), record);
             clients.set(clients.indexOf(client), again);
             client.resumed().forEach(again::create);
         }
 
         private ByteString key() {
-            return WatchEnvironment.bytes("" + (char) ('a' + random.nextInt(6)));
+            return WatchFixture.bytes("" + (char) ('a' + random.nextInt(6)));
         }
 
         private WatchCreateRequest.Builder watch() {
@@ -140,8 +140,8 @@ class WatchGuaranteesTest {
                     .setProgressNotify(random.nextInt(3) == 0)
                     .setFragment(random.nextInt(3) == 0);
             switch (random.nextInt(3)) {
-                case 0 -> create.setRangeEnd(WatchEnvironment.bytes("\0"));
-                case 1 -> create.setRangeEnd(WatchEnvironment.bytes("z"));
+                case 0 -> create.setRangeEnd(WatchFixture.bytes("\0"));
+                case 1 -> create.setRangeEnd(WatchFixture.bytes("z"));
                 default -> {}
             }
             if (random.nextInt(4) == 0) create.addFilters(FilterType.NOPUT);
@@ -158,7 +158,7 @@ class WatchGuaranteesTest {
             clients.forEach(client -> client.client.startReading());
             long last = environment.store.revision();
             environment.await(() -> {
-                clients.forEach(CheckedClient::check);
+                clients.forEach(VerifyingWatchClient::check);
                 return clients.stream().allMatch(client -> client.isCompleteTo(last));
             });
             environment.await(() -> environment.counts.slow == 0);

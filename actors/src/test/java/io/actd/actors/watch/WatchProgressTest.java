@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 /** Spec W-20 to W-24. */
 class WatchProgressTest {
     /** The longest period: with all of the jitter. */
-    private static final Duration PERIOD = WatchEnvironment.PROGRESS.plus(WatchEnvironment.PROGRESS.dividedBy(10));
+    private static final Duration PERIOD = WatchFixture.PROGRESS.plus(WatchFixture.PROGRESS.dividedBy(10));
 
     private final ManualExecutor disk = new ManualExecutor();
-    private final WatchEnvironment environment = new WatchEnvironment(WatchEnvironment.SETTINGS, disk);
+    private final WatchFixture environment = new WatchFixture(WatchFixture.SETTINGS, disk);
     private final WatchClient client = environment.open();
 
     @AfterEach
@@ -24,7 +24,7 @@ class WatchProgressTest {
 
     private static WatchResponse progress(long id, long revision) {
         return WatchResponse.newBuilder()
-                .setHeader(WatchEnvironment.header(revision))
+                .setHeader(WatchFixture.header(revision))
                 .setWatchId(id)
                 .build();
     }
@@ -45,7 +45,7 @@ class WatchProgressTest {
     @Test
     void noNote_beforeThePeriodIsOver() { // spec W-21
         client.created(watch("a").setProgressNotify(true));
-        environment.time.timePasses(WatchEnvironment.PROGRESS.minusMillis(1));
+        environment.time.timePasses(WatchFixture.PROGRESS.minusMillis(1));
         client.expectNothing();
     }
 

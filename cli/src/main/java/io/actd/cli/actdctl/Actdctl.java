@@ -2,13 +2,13 @@ package io.actd.cli.actdctl;
 
 import static picocli.CommandLine.ScopeType.INHERIT;
 
-import io.actd.cli.common.Completion;
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Help;
-import io.actd.cli.common.Manual;
-import io.actd.cli.common.Runner;
-import io.actd.cli.rpc.Remote;
-import io.actd.cli.rpc.Trust;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.CompletionCommand;
+import io.actd.cli.common.HelpCommand;
+import io.actd.cli.common.ManCommand;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.TlsOptions;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -54,36 +54,36 @@ public final class Actdctl implements Runnable {
     private static final Set<String> ABOUT_ALL = Set.of("help", "completion", "man");
 
     static {
-        COMMANDS.put("get", GetVerb::new);
-        COMMANDS.put("put", PutVerb::new);
-        COMMANDS.put("del", DelVerb::new);
-        COMMANDS.put("txn", TxnVerb::new);
-        COMMANDS.put("watch", WatchVerb::new);
-        COMMANDS.put("compaction", CompactionVerb::new);
-        COMMANDS.put("history", HistoryVerb::new);
-        COMMANDS.put("diff", DiffVerb::new);
-        COMMANDS.put("top", TopVerb::new);
-        COMMANDS.put("lease", LeaseVerbs::new);
-        COMMANDS.put("lock", LockVerb::new);
-        COMMANDS.put("elect", ElectVerb::new);
-        COMMANDS.put("member", MemberVerbs::new);
-        COMMANDS.put("endpoint", EndpointVerbs::new);
-        COMMANDS.put("move-leader", MoveLeaderVerb::new);
-        COMMANDS.put("alarm", AlarmVerbs::new);
-        COMMANDS.put("defrag", DefragVerb::new);
-        COMMANDS.put("downgrade", DowngradeVerbs::new);
-        COMMANDS.put("snapshot", SnapshotVerbs::new);
-        COMMANDS.put("backup", BackupVerbs::new);
-        COMMANDS.put("make-mirror", MirrorVerb::new);
-        COMMANDS.put("check", CheckVerbs::new);
-        COMMANDS.put("auth", AuthVerbs::new);
-        COMMANDS.put("user", UserVerbs::new);
-        COMMANDS.put("role", RoleVerbs::new);
-        COMMANDS.put("version", io.actd.cli.common.Version::new);
-        COMMANDS.put("options", OptionsVerb::new);
-        COMMANDS.put("completion", Completion::new);
-        COMMANDS.put("help", Help::new);
-        COMMANDS.put("man", Manual::new);
+        COMMANDS.put("get", GetCommand::new);
+        COMMANDS.put("put", PutCommand::new);
+        COMMANDS.put("del", DelCommand::new);
+        COMMANDS.put("txn", TxnCommand::new);
+        COMMANDS.put("watch", WatchCommand::new);
+        COMMANDS.put("compaction", CompactionCommand::new);
+        COMMANDS.put("history", HistoryCommand::new);
+        COMMANDS.put("diff", DiffCommand::new);
+        COMMANDS.put("top", TopCommand::new);
+        COMMANDS.put("lease", LeaseCommands::new);
+        COMMANDS.put("lock", LockCommand::new);
+        COMMANDS.put("elect", ElectCommand::new);
+        COMMANDS.put("member", MemberCommands::new);
+        COMMANDS.put("endpoint", EndpointCommands::new);
+        COMMANDS.put("move-leader", MoveLeaderCommand::new);
+        COMMANDS.put("alarm", AlarmCommands::new);
+        COMMANDS.put("defrag", DefragCommand::new);
+        COMMANDS.put("downgrade", DowngradeCommands::new);
+        COMMANDS.put("snapshot", SnapshotCommands::new);
+        COMMANDS.put("backup", BackupCommands::new);
+        COMMANDS.put("make-mirror", MakeMirrorCommand::new);
+        COMMANDS.put("check", CheckCommands::new);
+        COMMANDS.put("auth", AuthCommands::new);
+        COMMANDS.put("user", UserCommands::new);
+        COMMANDS.put("role", RoleCommands::new);
+        COMMANDS.put("version", io.actd.cli.common.VersionCommand::new);
+        COMMANDS.put("options", OptionsCommand::new);
+        COMMANDS.put("completion", CompletionCommand::new);
+        COMMANDS.put("help", HelpCommand::new);
+        COMMANDS.put("man", ManCommand::new);
     }
 
     @Option(
@@ -203,7 +203,7 @@ public final class Actdctl implements Runnable {
     }
 
     public static void main(String[] args) {
-        int code = new Actdctl().execute(System.getenv(), Words.given(args));
+        int code = new Actdctl().execute(System.getenv(), RawArguments.given(args));
         System.out.flush();
         // Ends at once: there is nothing to clean up.
         Runtime.getRuntime().halt(code);
@@ -228,7 +228,7 @@ public final class Actdctl implements Runnable {
             command = List.of(args).subList(end + 1, args.length);
             words = Arrays.copyOf(args, end);
         }
-        return flushed(conflict(environment, words) ? Failure.ERROR : Runner.run(line, words));
+        return flushed(conflict(environment, words) ? CommandException.ERROR : CommandRunner.run(line, words));
     }
 
     private static String variable(String flag) {
@@ -260,7 +260,7 @@ public final class Actdctl implements Runnable {
         } catch (IOException e) {
             if (!"Broken pipe".equals(e.getMessage())) {
                 System.err.println("Error: " + e.getMessage());
-                return Failure.ERROR;
+                return CommandException.ERROR;
             }
         }
         return code;
@@ -271,20 +271,20 @@ public final class Actdctl implements Runnable {
     }
 
     /** Fails if a file is missing, even if the endpoints need no certificates. */
-    private Trust trust() {
+    private TlsOptions trust() {
         if ((cert == null) != (key == null)) {
-            throw Failure.badArguments("KeyFile and CertFile must both be present[key: " + (key == null ? "" : key)
-                    + ", cert: " + (cert == null ? "" : cert) + "]");
+            throw CommandException.badArguments("KeyFile and CertFile must both be present[key: "
+                    + (key == null ? "" : key) + ", cert: " + (cert == null ? "" : cert) + "]");
         }
         for (var file : Arrays.asList(cacert, cert, key)) {
             if (file != null && !Files.exists(file)) {
-                throw Failure.badArguments("open " + file + ": no such file or directory");
+                throw CommandException.badArguments("open " + file + ": no such file or directory");
             }
         }
-        return new Trust(cacert, cert, key, skipVerify);
+        return new TlsOptions(cacert, cert, key, skipVerify);
     }
 
-    Remote.Settings settings() {
+    RpcClient.Settings settings() {
         var name = user;
         var secret = password;
         int colon = user.indexOf(':');
@@ -292,8 +292,8 @@ public final class Actdctl implements Runnable {
             name = user.substring(0, colon);
             secret = user.substring(colon + 1);
         }
-        if (secret == null && !user.isEmpty()) secret = Passwords.ask("Password: ");
-        return new Remote.Settings(
+        if (secret == null && !user.isEmpty()) secret = PasswordPrompt.ask("Password: ");
+        return new RpcClient.Settings(
                 urls(),
                 trust(),
                 GoText.duration("dial-timeout", dialTimeout),
@@ -304,7 +304,7 @@ public final class Actdctl implements Runnable {
     }
 
     List<URI> urls() {
-        var all = discoverySrv.isEmpty() ? endpoints : Discovery.endpoints(discoverySrv, discoverySrvName);
+        var all = discoverySrv.isEmpty() ? endpoints : SrvDiscovery.endpoints(discoverySrv, discoverySrvName);
         var urls = new ArrayList<URI>();
         for (var endpoint : all) urls.add(url(endpoint.strip()));
         return urls;
@@ -318,11 +318,11 @@ public final class Actdctl implements Runnable {
         try {
             var url = URI.create(text);
             if (!"unix".equals(url.getScheme()) && (url.getHost() == null || url.getPort() < 0)) {
-                throw Failure.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
+                throw CommandException.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
             }
             return url;
         } catch (IllegalArgumentException e) {
-            throw Failure.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
+            throw CommandException.badArguments("endpoint \"" + endpoint + "\" is not HOST:PORT");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.Failure;
+import io.actd.cli.common.CommandException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -92,7 +92,7 @@ final class GoText {
                 i = end - 1;
                 continue;
             }
-            if (++i == text.length()) throw new Failure(3, "invalid syntax: " + quoted);
+            if (++i == text.length()) throw new CommandException(3, "invalid syntax: " + quoted);
             char escaped = text.charAt(i);
             int plain = "abfnrtv\\\"'".indexOf(escaped);
             if (plain >= 0) {
@@ -101,7 +101,7 @@ final class GoText {
                 bytes.write(Integer.parseInt(text, i + 1, i + 3, 16));
                 i += 2;
             } else {
-                throw new Failure(3, "invalid syntax: " + quoted);
+                throw new CommandException(3, "invalid syntax: " + quoted);
             }
         }
         return bytes.toString(StandardCharsets.UTF_8);
@@ -145,7 +145,7 @@ final class GoText {
             end = matcher.end();
         }
         if (!text.equals("0") && (end != text.length() || end == 0)) {
-            throw Failure.error("invalid argument \"" + text + "\" for \"--" + flag
+            throw CommandException.error("invalid argument \"" + text + "\" for \"--" + flag
                     + "\" flag: time: invalid duration \"" + text + "\", use e.g. 5s or 1m30s");
         }
         return Duration.ofNanos((long) nanos);
@@ -156,7 +156,7 @@ final class GoText {
         try {
             return signed ? Long.parseLong(text, base) : Long.parseUnsignedLong(text, base);
         } catch (NumberFormatException e) {
-            throw new Failure(
+            throw new CommandException(
                     exitCode,
                     prefix + "strconv.Parse" + (signed ? "Int" : "Uint") + ": parsing \"" + text + "\": invalid syntax"
                             + suffix);

@@ -1,8 +1,8 @@
 package io.actd.cli.actdctl;
 
 import com.google.protobuf.ByteString;
-import io.actd.cli.common.Failure;
-import io.actd.cli.rpc.Remote;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.rpc.RpcClient;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrpc;
@@ -13,12 +13,12 @@ import io.actd.protocol.api.RangeResponse;
 
 /** A lease that a thread keeps alive, for the key of a lock or of a candidate in an election. */
 final class Session {
-    private final Remote remote;
+    private final RpcClient remote;
     private final long lease;
     /** Renews the lease, and ends when the lease has ended. */
     private final Thread renewing;
 
-    Session(Remote remote, long ttlSeconds) {
+    Session(RpcClient remote, long ttlSeconds) {
         this.remote = remote;
         var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         this.lease = remote.call(LeaseGrpc.getLeaseGrantMethod(), grant).getID();
@@ -29,7 +29,7 @@ final class Session {
 
     private void renew(long ttlSeconds) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-        try (var own = new Remote(remote.settings());
+        try (var own = new RpcClient(remote.settings());
                 var stream = own.stream(LeaseGrpc.getLeaseKeepAliveMethod())) {
             while (true) {
                 stream.send(request, false);
@@ -50,7 +50,7 @@ final class Session {
     RangeResponse read(ByteString key) {
         var response = remote.call(
                 KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
-        if (response.getKvsCount() == 0) throw Failure.error("mutex: session is expired");
+        if (response.getKvsCount() == 0) throw CommandException.error("mutex: session is expired");
         return response;
     }
 
@@ -59,12 +59,12 @@ final class Session {
         try {
             renewing.join();
         } catch (InterruptedException e) {
-            throw Failure.error("interrupted");
+            throw CommandException.error("interrupted");
         }
     }
 
     /** Revokes the lease, which deletes its keys, over another connection. */
-    void closeBy(Remote other) {
+    void closeBy(RpcClient other) {
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
         other.call(LeaseGrpc.getLeaseRevokeMethod(), revoke);
     }

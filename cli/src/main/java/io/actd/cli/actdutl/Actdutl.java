@@ -1,11 +1,11 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Completion;
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Help;
-import io.actd.cli.common.Manual;
-import io.actd.cli.common.Runner;
-import io.actd.cli.common.Version;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.CompletionCommand;
+import io.actd.cli.common.HelpCommand;
+import io.actd.cli.common.ManCommand;
+import io.actd.cli.common.VersionCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -16,17 +16,17 @@ import picocli.CommandLine.ScopeType;
         description = "Works on the files of members and snapshots, of actd and of etcd. No server is needed.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
-            SnapshotCommand.class,
+            OfflineSnapshotCommands.class,
             ImportCommand.class,
             ExportCommand.class,
-            BackupCommands.class,
+            OfflineBackupCommands.class,
             HashKvCommand.class,
-            DefragCommand.class,
+            OfflineDefragCommand.class,
             MigrateCommand.class,
-            Version.class,
-            Completion.class,
-            Help.class,
-            Manual.class
+            VersionCommand.class,
+            CompletionCommand.class,
+            HelpCommand.class,
+            ManCommand.class
         })
 public final class Actdutl implements Runnable {
     @Option(
@@ -59,12 +59,13 @@ public final class Actdutl implements Runnable {
             case "json" -> json + "\n";
             case "fields" -> fields;
             case "table" -> table;
-            case "protobuf" -> throw new Failure(Failure.BAD_VALUE, "protobuf not supported as output format");
-            default -> throw new Failure(Failure.BAD_VALUE, "unsupported output format");
+            case "protobuf" ->
+                throw new CommandException(CommandException.BAD_VALUE, "protobuf not supported as output format");
+            default -> throw new CommandException(CommandException.BAD_VALUE, "unsupported output format");
         };
     }
 
     public static void main(String[] args) {
-        System.exit(Runner.run(new Actdutl(), args));
+        System.exit(CommandRunner.run(new Actdutl(), args));
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Runner;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -42,12 +42,12 @@ final class ExportCommand implements Runnable {
         var actd = Objects.requireNonNull(from);
         var target = dataDir == null ? actd.resolveSibling(actd.getFileName() + ".etcd") : dataDir;
         try {
-            long index = new Export(actd, walDir).into(target);
+            long index = new Exporter(actd, walDir).into(target);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
             err.println("exported " + actd + " to " + target + ", applied up to entry " + index);
             err.flush();
         } catch (IOException e) {
-            throw Failure.error(Runner.reason(e));
+            throw CommandException.error(CommandRunner.reason(e));
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Runner;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
 import io.actd.cli.common.Table;
 import io.actd.persistence.mvcc.MvccStore.HashResult;
-import io.actd.persistence.mvcc.RevisionRows;
+import io.actd.persistence.mvcc.RevisionRecords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,12 +38,12 @@ final class HashKvCommand implements Runnable {
 
     @Override
     public void run() {
-        var file = SnapshotCommand.onlyFile("hashkv", files);
+        var file = OfflineSnapshotCommands.onlyFile("hashkv", files);
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         try {
             out.print(text(hash(file), Objects.requireNonNull(tool).writeOut));
         } catch (IOException e) {
-            throw Failure.error(Runner.reason(e));
+            throw CommandException.error(CommandRunner.reason(e));
         }
         out.flush();
     }
@@ -54,10 +54,11 @@ final class HashKvCommand implements Runnable {
             store.file()
                     .read(
                             "meta",
-                            (key, value) -> compacted[0] = Math.max(compacted[0], RevisionRows.compacted(key, value)));
-            var result = RevisionRows.hashKv(rows -> store.file().read("key", rows::row), compacted[0], revision);
+                            (key, value) ->
+                                    compacted[0] = Math.max(compacted[0], RevisionRecords.compacted(key, value)));
+            var result = RevisionRecords.hashKv(rows -> store.file().read("key", rows::row), compacted[0], revision);
             if (result.refusal() != null) {
-                throw Failure.error(result.refusal().text().replace("etcdserver: ", ""));
+                throw CommandException.error(result.refusal().text().replace("etcdserver: ", ""));
             }
             return result;
         }

@@ -1,7 +1,7 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Runner;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -48,12 +48,12 @@ final class ImportCommand implements Runnable {
         var etcd = Objects.requireNonNull(from);
         var target = dataDir == null ? etcd.resolveSibling(etcd.getFileName() + ".actd") : dataDir;
         try {
-            long index = new Import(etcd, walDir).into(target);
+            long index = new Importer(etcd, walDir).into(target);
             var err = Objects.requireNonNull(spec).commandLine().getErr();
             err.println("imported " + etcd + " to " + target + ", applied up to entry " + index);
             err.flush();
         } catch (IOException e) {
-            throw Failure.error(Runner.reason(e));
+            throw CommandException.error(CommandRunner.reason(e));
         }
     }
 }

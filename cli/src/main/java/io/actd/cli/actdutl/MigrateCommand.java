@@ -1,6 +1,6 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Failure;
+import io.actd.cli.common.CommandException;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,12 @@ final class MigrateCommand implements Runnable {
     public void run() {
         new StoppedMember(Objects.requireNonNull(dataDir), null).log();
         if (!target.matches("[0-9]+\\.[0-9]+")) {
-            throw Failure.error("wrong target version format, expected \"X.Y\", got \"" + target + "\"");
+            throw CommandException.error("wrong target version format, expected \"X.Y\", got \"" + target + "\"");
         }
         if (!target.equals(VERSION)) {
-            throw Failure.error("the files of actd are the same in all its versions, and no etcd reads them: for etcd "
-                    + target + " use \"actdutl export\", and then \"etcdutl migrate\"");
+            throw CommandException.error(
+                    "the files of actd are the same in all its versions, and no etcd reads them: for etcd " + target
+                            + " use \"actdutl export\", and then \"etcdutl migrate\"");
         }
         var err = Objects.requireNonNull(spec).commandLine().getErr();
         err.println("storage version is up to date: " + VERSION);

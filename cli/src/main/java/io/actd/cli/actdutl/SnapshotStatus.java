@@ -1,8 +1,8 @@
 package io.actd.cli.actdutl;
 
-import io.actd.cli.common.Sizes;
+import io.actd.cli.common.ByteSizes;
 import io.actd.cli.common.Table;
-import io.actd.persistence.mvcc.RevisionRows;
+import io.actd.persistence.mvcc.RevisionRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
     static SnapshotStatus of(Path path) throws IOException {
         try (var store = StoreFile.open(path)) {
             var crc = new CRC32C();
-            var keys = new KeySet();
+            var keys = new DistinctKeyCounter();
             var revision = new long[1];
             var version = new String[] {""};
             // The hash also covers buckets that are empty or unknown to actd.
@@ -25,9 +25,9 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
                     crc.update(key);
                     crc.update(value);
                     if (revisions) {
-                        revision[0] = RevisionRows.main(key);
-                        if (RevisionRows.isTombstone(key)) keys.remove(RevisionRows.userKey(value));
-                        else keys.add(RevisionRows.userKey(value));
+                        revision[0] = RevisionRecords.main(key);
+                        if (RevisionRecords.isTombstone(key)) keys.remove(RevisionRecords.userKey(value));
+                        else keys.add(RevisionRecords.userKey(value));
                     } else if (meta && new String(key, StandardCharsets.UTF_8).equals("storageVersion")) {
                         version[0] = new String(value, StandardCharsets.UTF_8);
                     }
@@ -40,7 +40,7 @@ record SnapshotStatus(long hash, long revision, int keys, long sizeBytes, String
 
     String text(String format) {
         var hex = Long.toHexString(hash);
-        var size = Sizes.text(sizeBytes);
+        var size = ByteSizes.text(sizeBytes);
         return Actdutl.formatted(
                 format,
                 String.join(", ", hex, "" + revision, "" + keys, size, version),

@@ -1,13 +1,13 @@
 package io.actd.cli.actdutl;
 
-import io.actd.persistence.backend.Engine;
-import io.actd.persistence.snapshot.StoreDirectories;
-import io.actd.cli.common.Failure;
+import io.actd.cli.common.CommandException;
 import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
-import io.actd.persistence.wal.WalDamaged;
-import io.actd.persistence.wal.WalFailed;
 import io.actd.persistence.wal.WalRecovery;
+import io.actd.persistence.wal.WalWriteException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,15 +22,15 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
     WalRecovery log() {
         var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
         if (!Files.isDirectory(wal)) {
-            throw Failure.error(wal + " is not there: " + dataDir + " is no data directory of actd");
+            throw CommandException.error(wal + " is not there: " + dataDir + " is no data directory of actd");
         }
         if (Files.isRegularFile(dataDir.resolve("member").resolve("snap").resolve("db"))) {
-            throw Failure.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
+            throw CommandException.error(dataDir + " is the data directory of a member of etcd: use etcdutl");
         }
         try {
-            return Wal.read(NewDataDir.ENVIRONMENT.disk(), wal);
-        } catch (WalDamaged | WalFailed e) {
-            throw Failure.error(String.valueOf(e.getMessage()));
+            return Wal.read(DataDirBuilder.ENVIRONMENT.disk(), wal);
+        } catch (CorruptWalException | WalWriteException e) {
+            throw CommandException.error(String.valueOf(e.getMessage()));
         }
     }
 
@@ -38,11 +38,11 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
     Backend open(WalRecovery log) {
         var snap = dataDir.resolve("member").resolve("snap");
         try {
-            return new StoreDirectories(Engine.NATIVE, NewDataDir.ENVIRONMENT, snap)
+            return new StoreDirectories(BackendFactory.NATIVE, DataDirBuilder.ENVIRONMENT, snap)
                     .openFor(log)
                     .engine();
         } catch (UncheckedIOException e) {
-            throw Failure.error(e.getMessage() + ": if the member runs, stop it first, or use actdctl");
+            throw CommandException.error(e.getMessage() + ": if the member runs, stop it first, or use actdctl");
         }
     }
 }

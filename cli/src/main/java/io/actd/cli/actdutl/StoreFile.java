@@ -1,9 +1,9 @@
 package io.actd.cli.actdutl;
 
-import io.actd.persistence.bbolt.BoltFile;
-import io.actd.cli.common.Failure;
-import io.actd.cli.common.Progress;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.ProgressBar;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.bbolt.BoltFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,14 +34,15 @@ record StoreFile(BoltFile file) implements Closeable {
         for (var bucket : file.buckets()) hasMeta |= bucket.equals("meta");
         if (!hasMeta) {
             file.close();
-            throw Failure.error(path + " is a file of bbolt, but no store of etcd: there is no bucket \"meta\"");
+            throw CommandException.error(
+                    path + " is a file of bbolt, but no store of etcd: there is no bucket \"meta\"");
         }
         return new StoreFile(file);
     }
 
     private static void requireFile(Path path) {
         if (Files.isDirectory(path)) {
-            throw Failure.error(path + " is a directory: name a snapshot, or the file member/snap/db of etcd");
+            throw CommandException.error(path + " is a directory: name a snapshot, or the file member/snap/db of etcd");
         }
     }
 
@@ -55,7 +56,7 @@ record StoreFile(BoltFile file) implements Closeable {
         try (var file = FileChannel.open(path)) {
             boolean signed = file.size() % SECTOR_BYTES == SHA256_BYTES;
             if (!signed && check) {
-                throw Failure.error("snapshot missing hash but --skip-hash-check=false: " + path
+                throw CommandException.error("snapshot missing hash but --skip-hash-check=false: " + path
                         + " is cut off, or was copied from a data directory");
             }
             long end = signed ? file.size() - SHA256_BYTES : file.size();
@@ -64,7 +65,7 @@ record StoreFile(BoltFile file) implements Closeable {
             for (long at = 0; at < end; ) {
                 buffer.clear().limit((int) Math.min(buffer.capacity(), end - at));
                 int some = file.read(buffer, at);
-                if (some < 0) throw Failure.error(path + " became shorter while it was read");
+                if (some < 0) throw CommandException.error(path + " became shorter while it was read");
                 digest.update(buffer.flip());
                 at += some;
             }
@@ -73,8 +74,8 @@ record StoreFile(BoltFile file) implements Closeable {
             var expected = ByteBuffer.allocate(SHA256_BYTES);
             while (expected.hasRemaining() && file.read(expected, end + expected.position()) >= 0) {}
             if (!Arrays.equals(expected.array(), sha256)) {
-                throw Failure.error("expected sha256 " + text(expected.array()) + ", got " + text(sha256) + ": " + path
-                        + " is cut off or was changed");
+                throw CommandException.error("expected sha256 " + text(expected.array()) + ", got " + text(sha256)
+                        + ": " + path + " is cut off or was changed");
             }
             return sha256;
         } catch (NoSuchAlgorithmException e) {
@@ -91,7 +92,7 @@ record StoreFile(BoltFile file) implements Closeable {
 
     /** Reads all rows of etcd's buckets, in order. */
     void read(String progressLabel, Rows rows) throws IOException {
-        try (var progress = new Progress(progressLabel, file.sizeBytes())) {
+        try (var progress = new ProgressBar(progressLabel, file.sizeBytes())) {
             for (var bucket : Bucket.values()) {
                 file.read(new String(bucket.bucketName(), StandardCharsets.US_ASCII), (key, value) -> {
                     rows.row(bucket, key, value);

@@ -8,7 +8,7 @@
  *   export             data directory of actd   ──▶ of etcd      the same
  * </pre>
  *
- * Each command copies a store row by row, and writes a log that continues behind it ({@link io.actd.cli.actdutl.NewDataDir}).
+ * Each command copies a store row by row, and writes a log that continues behind it ({@link io.actd.cli.actdutl.DataDirBuilder}).
  */
 @NullMarked
 package io.actd.cli.actdutl;

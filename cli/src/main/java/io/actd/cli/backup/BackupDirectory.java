@@ -1,6 +1,6 @@
 package io.actd.cli.backup;
 
-import io.actd.cli.common.Failure;
+import io.actd.cli.common.CommandException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -35,13 +35,13 @@ public record BackupDirectory(Path path) {
             // this process holds the lock
         }
         file.close();
-        throw Failure.error("another backup runs into " + path);
+        throw CommandException.error("another backup runs into " + path);
     }
 
     /** All series, the oldest first. */
-    public List<Series> series() throws IOException {
-        if (!Files.isDirectory(path)) throw Failure.error(path + ": no such directory");
-        var all = new ArrayList<Series>();
+    public List<BackupSeries> series() throws IOException {
+        if (!Files.isDirectory(path)) throw CommandException.error(path + ": no such directory");
+        var all = new ArrayList<BackupSeries>();
         for (var directory : list(path)) {
             var name = directory.getFileName().toString();
             if (SERIES.matcher(name).matches()) all.add(read(directory, TIME.parse(name, Instant::from)));
@@ -49,7 +49,7 @@ public record BackupDirectory(Path path) {
         return all;
     }
 
-    private static Series read(Path directory, Instant begun) throws IOException {
+    private static BackupSeries read(Path directory, Instant begun) throws IOException {
         var snapshots = new ArrayList<SavedSnapshot>();
         var changes = new ArrayList<ChangeFile>();
         for (var file : list(directory)) {
@@ -63,7 +63,7 @@ public record BackupDirectory(Path path) {
         }
         snapshots.sort(Comparator.comparing(SavedSnapshot::time).thenComparing(SavedSnapshot::revision));
         changes.sort(Comparator.comparing(ChangeFile::time).thenComparing(ChangeFile::firstRevision));
-        return new Series(directory, begun, snapshots, changes);
+        return new BackupSeries(directory, begun, snapshots, changes);
     }
 
     /** The files of a directory, by name. The names of series begin with the time, so they come by time. */
@@ -75,16 +75,16 @@ public record BackupDirectory(Path path) {
     }
 
     /** Begins a series. */
-    public Series begin(Instant now) throws IOException {
+    public BackupSeries begin(Instant now) throws IOException {
         var begun = now.truncatedTo(ChronoUnit.SECONDS);
         while (Files.exists(path.resolve(TIME.format(begun)))) begun = begun.plusSeconds(1);
         var directory = Files.createDirectory(path.resolve(TIME.format(begun)));
         sync(path);
-        return new Series(directory, begun, List.of(), List.of());
+        return new BackupSeries(directory, begun, List.of(), List.of());
     }
 
     /** Begins a file of changes. */
-    public static ChangeWriter changes(Series series, Instant now, long firstRevision) throws IOException {
+    public static ChangeWriter changes(BackupSeries series, Instant now, long firstRevision) throws IOException {
         var time = now.truncatedTo(ChronoUnit.SECONDS);
         var same = "-r" + firstRevision + ".changes";
         // If the server went away at once, a file without changes has this name already.
@@ -99,7 +99,7 @@ public record BackupDirectory(Path path) {
     }
 
     /** Renames the complete and durable {@link #newSnapshot} into the series. */
-    public void adopt(Series series, Instant time, long revision) throws IOException {
+    public void adopt(BackupSeries series, Instant time, long revision) throws IOException {
         var name = TIME.format(time) + "-r" + revision + ".db";
         Files.move(newSnapshot(), series.directory().resolve(name), StandardCopyOption.ATOMIC_MOVE);
         sync(series.directory());

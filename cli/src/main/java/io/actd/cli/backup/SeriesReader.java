@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads files of changes one after another, with one record in memory. For one thread. */
 public final class SeriesReader implements AutoCloseable {
     private final List<ChangeFile> files;
-    private final Revisions revisions;
+    private final RevisionTracker revisions;
     private int nextFile;
     private @Nullable ChangeReader file;
     private @Nullable ChangeRecord record;
@@ -21,7 +21,7 @@ public final class SeriesReader implements AutoCloseable {
      */
     SeriesReader(List<ChangeFile> files, long before) {
         this.files = files;
-        this.revisions = new Revisions(Math.min(before, files.getFirst().firstRevision() - 1));
+        this.revisions = new RevisionTracker(Math.min(before, files.getFirst().firstRevision() - 1));
     }
 
     SeriesReader(ChangeFile file) {
@@ -29,7 +29,7 @@ public final class SeriesReader implements AutoCloseable {
     }
 
     /** Reads the next record, and gives its changes to {@code changes}; false after the last record. */
-    public boolean next(Revisions.Changes changes) throws IOException {
+    public boolean next(RevisionTracker.Changes changes) throws IOException {
         while (true) {
             var next = file == null ? null : file.next();
             if (next != null) {
@@ -52,11 +52,11 @@ public final class SeriesReader implements AutoCloseable {
                 + " are missing: a file before " + following.path() + " is lost");
     }
 
-    private void add(WatchResponse answer, Revisions.Changes changes) throws IOException {
+    private void add(WatchResponse answer, RevisionTracker.Changes changes) throws IOException {
         clusterId = answer.getHeader().getClusterId();
         try {
             revisions.add(answer, changes);
-        } catch (Revisions.Missing e) {
+        } catch (RevisionTracker.Missing e) {
             throw new IOException(files.get(nextFile - 1).path() + ": " + e.getMessage(), e);
         }
     }
@@ -76,7 +76,7 @@ public final class SeriesReader implements AutoCloseable {
         return clusterId;
     }
 
-    public Revisions revisions() {
+    public RevisionTracker revisions() {
         return revisions;
     }
 

@@ -44,7 +44,7 @@ final class Channels {
      *
      * @throws IOException if the first attempt to connect fails or times out
      */
-    static ManagedChannel connect(URI endpoint, Trust trust, long timeoutNanos)
+    static ManagedChannel connect(URI endpoint, TlsOptions trust, long timeoutNanos)
             throws IOException, InterruptedException {
         var builder = builder(endpoint)
                 .eventLoopGroup(EVENT_LOOP)

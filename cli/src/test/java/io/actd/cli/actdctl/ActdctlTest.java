@@ -27,15 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Cases that {@link RecordedCommandsTest} does not cover: long answers, files, and errors with advice. */
 class ActdctlTest {
     private static Actd server;
-    private static Tool tool;
+    private static ActdctlRunner tool;
 
     @TempDir
     Path directory;
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        server = Server.start(data.resolve("member"));
-        tool = new Tool(server.clientUrls().getFirst());
+        server = TestServer.start(data.resolve("member"));
+        tool = new ActdctlRunner(server.clientUrls().getFirst());
     }
 
     @AfterAll
@@ -203,10 +203,11 @@ class ActdctlTest {
 
     @Test
     void errors_sayWhatToTry() {
-        var nobody = new Tool("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
+        var nobody = new ActdctlRunner("127.0.0.1:1").run("get", "a", "--dial-timeout", "200ms");
         assertEquals(1, nobody.exitCode());
         assertTrue(nobody.err().contains("nobody listens there"), nobody.err());
-        var secure = new Tool(tool.endpoint().replace("http:", "https:")).run("get", "a", "--dial-timeout", "10m");
+        var secure =
+                new ActdctlRunner(tool.endpoint().replace("http:", "https:")).run("get", "a", "--dial-timeout", "10m");
         assertTrue(secure.err().contains("use http://"), secure.err());
     }
 
@@ -223,7 +224,7 @@ class ActdctlTest {
 
     @Test
     void bytesThatAreNoText_arriveAsTheyAre() {
-        assertEquals(ByteString.copyFrom(new byte[] {'a', (byte) 0xff}), Words.bytes("a\udcff"));
-        assertEquals(ByteString.copyFromUtf8("ключ \ud83d\ude00"), Words.bytes("ключ \ud83d\ude00"));
+        assertEquals(ByteString.copyFrom(new byte[] {'a', (byte) 0xff}), RawArguments.bytes("a\udcff"));
+        assertEquals(ByteString.copyFromUtf8("ключ \ud83d\ude00"), RawArguments.bytes("ключ \ud83d\ude00"));
     }
 }

@@ -3,13 +3,13 @@ package io.actd.cli.actdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.cli.actdutl.Actdutl;
 import io.actd.cli.backup.BackupDirectory;
 import io.actd.cli.backup.ForgedChanges;
-import io.actd.cli.common.Moment;
-import io.actd.cli.common.Runner;
-import io.actd.cli.actdutl.Actdutl;
-import io.actd.cli.rpc.Remote;
-import io.actd.cli.rpc.Trust;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.PointInTime;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.TlsOptions;
 import io.actd.node.Actd;
 import io.actd.protocol.api.WatchResponse;
 import java.io.IOException;
@@ -41,16 +41,16 @@ class BackupTest {
 
     private String peerUrl;
     private Actd server;
-    private Tool tool;
+    private ActdctlRunner tool;
     private final List<String> log = new CopyOnWriteArrayList<>();
-    private Recorder recorder;
+    private BackupRecorder recorder;
     private FutureTask<Void> running;
 
     @BeforeEach
     void start() throws Exception {
-        peerUrl = Server.peerUrl();
-        server = Server.start(directory.resolve("member"), "http://127.0.0.1:0", peerUrl);
-        tool = new Tool(server.clientUrls().getFirst());
+        peerUrl = TestServer.peerUrl();
+        server = TestServer.start(directory.resolve("member"), "http://127.0.0.1:0", peerUrl);
+        tool = new ActdctlRunner(server.clientUrls().getFirst());
     }
 
     @AfterEach
@@ -64,15 +64,15 @@ class BackupTest {
     }
 
     private void save(Duration snapshotEvery) {
-        var settings = new Remote.Settings(
+        var settings = new RpcClient.Settings(
                 List.of(URI.create(tool.endpoint())),
-                new Trust(null, null, null, false),
+                new TlsOptions(null, null, null, false),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(20),
                 "",
                 "",
                 "");
-        recorder = new Recorder(settings, new BackupDirectory(backup()), snapshotEvery, null, log::add);
+        recorder = new BackupRecorder(settings, new BackupDirectory(backup()), snapshotEvery, null, log::add);
         // On its own thread, because the server needs the common pool.
         running = new FutureTask<>(() -> {
             recorder.run();
@@ -127,7 +127,8 @@ class BackupTest {
     private static String utl(Object... words) {
         var out = new StringWriter();
         var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
-        int code = Runner.run(line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+        int code = CommandRunner.run(
+                line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
         return code + " " + out;
     }
 
@@ -139,7 +140,7 @@ class BackupTest {
     }
 
     /** All keys with their values, revisions and versions. */
-    private static String pairs(Tool of, long revision) {
+    private static String pairs(ActdctlRunner of, long revision) {
         return of.run("get", "", "--prefix", "-w", "json", "--rev", Long.toString(revision))
                 .out()
                 .replaceFirst(".*?\"kvs\"", "");
@@ -152,11 +153,11 @@ class BackupTest {
         words.addAll(List.of(at));
         var told = utl(words.toArray());
         assertTrue(told.startsWith("0 restored"), told);
-        return Server.start(dataDir, clientUrl, peerUrl);
+        return TestServer.start(dataDir, clientUrl, peerUrl);
     }
 
     private Actd restored(String name, Object... at) throws Exception {
-        return restored(name, "http://127.0.0.1:0", Server.peerUrl(), at);
+        return restored(name, "http://127.0.0.1:0", TestServer.peerUrl(), at);
     }
 
     @Test
@@ -183,20 +184,22 @@ class BackupTest {
 
         assertTrue(utl("backup", "verify", backup()).startsWith("0 " + backup() + " is sound: 1 snapshots, 1 files"));
         assertEquals(0, tool.run("backup", "list", backup().toString()).exitCode());
-        var between = Moment.text(sawMiddle.plusSeconds(1));
+        var between = PointInTime.text(sawMiddle.plusSeconds(1));
         assertEquals(
                 "a\n2\n",
                 tool.run("get", "a", "--at", between, "--backup", backup().toString())
                         .out());
         try (var member = restored("middle", "--at", middle)) {
-            var restored = new Tool(member.clientUrls().getFirst());
+            var restored = new ActdctlRunner(member.clientUrls().getFirst());
             assertEquals(then, pairs(restored, 0));
             assertTrue(
                     restored.run("lease", "timetolive", lease, "--keys").out().contains("granted with TTL(600s)"));
             assertEquals(middle + 1, revisionAfterPut(restored));
         }
         try (var member = restored("last")) {
-            assertEquals(pairs(tool, last), pairs(new Tool(member.clientUrls().getFirst()), 0));
+            assertEquals(
+                    pairs(tool, last),
+                    pairs(new ActdctlRunner(member.clientUrls().getFirst()), 0));
         }
         assertTrue(utl("backup", "restore", backup(), "--data-dir", directory.resolve("x"), "--at", last + 1)
                 .startsWith("1 Error: that moment can not be brought back"));
@@ -213,11 +216,13 @@ class BackupTest {
         endBackup();
 
         try (var member = restored("last")) {
-            assertEquals(pairs(tool, last), pairs(new Tool(member.clientUrls().getFirst()), 0));
+            assertEquals(
+                    pairs(tool, last),
+                    pairs(new ActdctlRunner(member.clientUrls().getFirst()), 0));
         }
     }
 
-    private static long revisionAfterPut(Tool tool) {
+    private static long revisionAfterPut(ActdctlRunner tool) {
         var out = tool.run("put", "later", "x", "-w", "fields").out();
         return Long.parseLong(out.replaceAll("(?s).*\"Revision\" : ([0-9]+).*", "$1"));
     }
@@ -239,7 +244,7 @@ class BackupTest {
         var port = server.clientUrls().getFirst();
         server.close();
         await(() -> log.stream().anyMatch(line -> line.endsWith("trying again")));
-        server = Server.start(directory.resolve("member"), port, peerUrl);
+        server = TestServer.start(directory.resolve("member"), port, peerUrl);
         long last = put("k", "4");
         awaitSaved(last);
         // The recorder also saves the hash of all changes up to the snapshot.
@@ -297,7 +302,7 @@ class BackupTest {
         try (var member = restored("before", "--at", ends.get(1))) {
             assertEquals(
                     "k0\nv\n",
-                    new Tool(member.clientUrls().getFirst())
+                    new ActdctlRunner(member.clientUrls().getFirst())
                             .run("get", "k", "--prefix")
                             .out());
         }

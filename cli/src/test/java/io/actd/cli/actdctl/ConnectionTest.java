@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.node.Actd;
-import io.actd.testkit.Authority;
+import io.actd.testkit.TestCa;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -22,16 +22,16 @@ class ConnectionTest {
     @TempDir
     static Path dir;
 
-    private static Authority authority;
+    private static TestCa authority;
     private static Actd member;
     private static String url;
 
     @BeforeAll
     static void start() throws Exception {
-        authority = new Authority(dir, "ca.crt");
+        authority = new TestCa(dir, "ca.crt");
         authority.issue("server", "server", "127.0.0.1");
         authority.issue("client", "client");
-        var peers = Server.peerUrl();
+        var peers = TestServer.peerUrl();
         member = Actd.start(Map.of(
                 "data-dir",
                 file("member"),
@@ -65,12 +65,12 @@ class ConnectionTest {
         return dir.resolve(name).toString();
     }
 
-    private static Tool.Result put(String endpoints, String identity, String flag) {
-        return new Tool(endpoints)
+    private static ActdctlRunner.Result put(String endpoints, String identity, String flag) {
+        return new ActdctlRunner(endpoints)
                 .run("put", "k", "v", "--cert", file(identity + ".crt"), "--key", file(identity + ".key"), flag);
     }
 
-    private static void assertFails(String advice, Tool.Result result) {
+    private static void assertFails(String advice, ActdctlRunner.Result result) {
         assertEquals(1, result.exitCode());
         assertTrue(result.err().contains(advice), result.err());
     }
@@ -78,8 +78,8 @@ class ConnectionTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,256,true", "EC,256,false"})
     void clientKey_isReadInEachFormat(String algorithm, int bits, boolean pkcs8) {
-        authority.issue("formats", "client", Duration.ofDays(1), Authority.keys(algorithm, bits), pkcs8);
-        assertEquals(new Tool.Result(0, "OK\n", ""), put(url, "formats", "--cacert=" + file("ca.crt")));
+        authority.issue("formats", "client", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8);
+        assertEquals(new ActdctlRunner.Result(0, "OK\n", ""), put(url, "formats", "--cacert=" + file("ca.crt")));
     }
 
     @Test
@@ -91,9 +91,9 @@ class ConnectionTest {
 
     @Test
     void failedHandshake_namesTheMissingFlag() {
-        assertFails("name the authority with --cacert", new Tool(url).run("get", "k"));
-        assertFails("use --cert and --key", new Tool(url).run("get", "k", "--cacert", file("ca.crt")));
-        assertFails("use https://", new Tool(url.replace("https:", "http:")).run("get", "k"));
+        assertFails("name the authority with --cacert", new ActdctlRunner(url).run("get", "k"));
+        assertFails("use --cert and --key", new ActdctlRunner(url).run("get", "k", "--cacert", file("ca.crt")));
+        assertFails("use https://", new ActdctlRunner(url.replace("https:", "http:")).run("get", "k"));
     }
 
     @Test

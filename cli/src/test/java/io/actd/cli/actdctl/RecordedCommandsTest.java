@@ -62,9 +62,9 @@ class RecordedCommandsTest {
 
     private void play(String server) throws Exception {
         var name = "data" + server.length();
-        try (var member = Server.start(directory.resolve(name))) {
+        try (var member = TestServer.start(directory.resolve(name))) {
             var url = member.clientUrls().getFirst();
-            var tool = new Tool(url);
+            var tool = new ActdctlRunner(url);
             var expected = new StringBuilder();
             var printed = new StringBuilder();
             for (var block : server.split("(?m)^\\$ ")) {

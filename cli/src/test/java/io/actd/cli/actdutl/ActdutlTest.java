@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.backend.Engine;
-import io.actd.cli.common.Runner;
+import io.actd.cli.common.CommandRunner;
+import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.identity.Marker;
-import io.actd.persistence.state.StoredMark;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.wal.Wal;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,7 +50,8 @@ class ActdutlTest {
         var out = new StringWriter();
         var err = new StringWriter();
         var line = new CommandLine(new Actdutl()).setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        int code = Runner.run(line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
+        int code = CommandRunner.run(
+                line, Arrays.stream(words).map(Object::toString).toArray(String[]::new));
         return new Result(code, out.toString(), err.toString());
     }
 
@@ -111,7 +112,7 @@ class ActdutlTest {
     private Map<String, String> metaRows() {
         var rows = new HashMap<String, String>();
         var store = directory.resolve("new/member/snap/db");
-        try (var engine = Engine.NATIVE.open(store, NewDataDir.ENVIRONMENT);
+        try (var engine = BackendFactory.NATIVE.open(store, DataDirBuilder.ENVIRONMENT);
                 var meta = engine.scan(Bucket.META, new byte[0], null)) {
             while (meta.next())
                 rows.put(new String(meta.key(), StandardCharsets.US_ASCII), Arrays.toString(meta.value()));
@@ -127,22 +128,23 @@ class ActdutlTest {
         assertEquals("", result.out);
         assertEquals(0, result.exitCode, result.err);
         assertEquals(List.of("new", "s.db"), List.copyOf(files()));
-        var founders = Founders.of("m2", cluster, "etcd-cluster", "http://10.0.0.2:2380");
+        var founders = InitialMembers.of("m2", cluster, "etcd-cluster", "http://10.0.0.2:2380");
         var walDir = directory.resolve("new/member/wal");
-        var log = Wal.read(NewDataDir.ENVIRONMENT.disk(), walDir);
+        var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), walDir);
         assertEquals(founders.self(), log.metadata().memberId());
         assertEquals(founders.clusterId(), log.metadata().clusterId());
         assertEquals(2, log.mark().index());
         assertEquals(2, log.mark().membership().voters().size());
-        assertTrue(DiskIdentity.of(NewDataDir.ENVIRONMENT, walDir).used());
-        var restored = Marker.RESTORED
-                .read(NewDataDir.ENVIRONMENT.disk(), directory.resolve("new"))
+        assertTrue(DiskIdentity.of(DataDirBuilder.ENVIRONMENT, walDir).used());
+        var restored = MarkerFile.RESTORED
+                .read(DataDirBuilder.ENVIRONMENT.disk(), directory.resolve("new"))
                 .orElseThrow();
         assertEquals("m2", restored.self());
         assertEquals(cluster, restored.initialCluster());
-        try (var engine = Engine.NATIVE.open(directory.resolve("new/member/snap/db"), NewDataDir.ENVIRONMENT);
+        try (var engine = BackendFactory.NATIVE.open(
+                        directory.resolve("new/member/snap/db"), DataDirBuilder.ENVIRONMENT);
                 var view = engine.view()) {
-            assertEquals(log.mark(), StoredMark.of(view));
+            assertEquals(log.mark(), ConsistentIndexReader.of(view));
         }
     }
 
@@ -198,7 +200,7 @@ class ActdutlTest {
     @Test
     void logElsewhere_isMadeThere() {
         assertEquals(0, restore("--wal-dir", directory.resolve("log")).exitCode);
-        var log = Wal.read(NewDataDir.ENVIRONMENT.disk(), directory.resolve("log"));
+        var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory.resolve("log"));
         assertEquals(1, log.mark().index());
     }
 

@@ -111,19 +111,20 @@ class ChangeFileTest {
 
     @Test
     void revisionLeftOut_isNoticed() throws IOException {
-        var revisions = new Revisions(6);
+        var revisions = new RevisionTracker(6);
         revisions.add(changes(false, 7, 7, 8), (change, sub) -> {});
         assertEquals(8, revisions.whole());
-        var missing =
-                assertThrows(Revisions.Missing.class, () -> revisions.add(changes(false, 11), (change, sub) -> {}));
+        var missing = assertThrows(
+                RevisionTracker.Missing.class, () -> revisions.add(changes(false, 11), (change, sub) -> {}));
         assertEquals("changes from revision 9 to 10 are missing", missing.getMessage());
     }
 
     @Test
     void revisionInParts_countsOnceItIsWhole_andNoChangeIsRepeated() throws IOException {
-        var revisions = new Revisions(6);
+        var revisions = new RevisionTracker(6);
         var subs = new StringBuilder();
-        Revisions.Changes told = (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
+        RevisionTracker.Changes told =
+                (change, sub) -> subs.append(change.getKv().getModRevision() + "/" + sub + " ");
         revisions.add(changes(true, 7, 8), told);
         assertEquals(7, revisions.whole());
         revisions.add(WatchResponse.newBuilder().setCreated(true).build(), told); // a new watch
@@ -136,7 +137,7 @@ class ChangeFileTest {
     @Test
     void onlyOneWrites() throws IOException {
         try (var lock = backup.lock()) {
-            assertThrows(io.actd.cli.common.Failure.class, backup::lock);
+            assertThrows(io.actd.cli.common.CommandException.class, backup::lock);
         }
         backup.lock().close();
     }

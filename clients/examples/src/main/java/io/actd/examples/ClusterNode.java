@@ -1,7 +1,7 @@
 package io.actd.examples;
 
 import com.typesafe.config.ConfigFactory;
-import io.actd.pekko.Join;
+import io.actd.pekko.ClusterJoin;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -33,7 +33,7 @@ public final class ClusterNode {
         var sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(ACCOUNT, context -> account(context.getEntityId())));
 
-        Join.cluster(system).thenRun(() -> {
+        ClusterJoin.cluster(system).thenRun(() -> {
             System.out.println("this node is in the cluster");
             for (int i = 0; i < ACCOUNTS; i++)
                 sharding.entityRefFor(ACCOUNT, "account-" + i).tell("open");

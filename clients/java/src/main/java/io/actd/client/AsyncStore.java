@@ -15,13 +15,17 @@ import java.util.function.Function;
  */
 public final class AsyncStore {
     private final Settings settings;
-    private final Requests requests;
-    private final Watches watches;
+    private final RpcClient requests;
+    private final WatchMultiplexer watches;
     private final ScheduledExecutorService timer;
     private final Executor executor;
 
     AsyncStore(
-            Settings settings, Requests requests, Watches watches, ScheduledExecutorService timer, Executor executor) {
+            Settings settings,
+            RpcClient requests,
+            WatchMultiplexer watches,
+            ScheduledExecutorService timer,
+            Executor executor) {
         this.settings = settings;
         this.requests = requests;
         this.watches = watches;
@@ -117,7 +121,7 @@ public final class AsyncStore {
         return begin(watches.open(keys, from, true, listener));
     }
 
-    private CompletionStage<Watch> begin(Watcher watcher) {
+    private CompletionStage<Watch> begin(WatchState watcher) {
         return hand(watcher.begunWithin(settings.timeout()), Function.identity());
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.Refusals.Next;
+import io.actd.client.ErrorClassifier.Next;
 import io.actd.protocol.api.AuthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -48,7 +48,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private static final int LONGEST_PAUSE = 4;
     private static final int LOGINS = 3;
 
-    private final Calls calls;
+    private final ActiveCalls calls;
     private final MethodDescriptor<Q, A> method;
     private final Q request;
     private final Function<A, R> result;
@@ -71,7 +71,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private int logins;
 
     Call(
-            Calls calls,
+            ActiveCalls calls,
             MethodDescriptor<Q, A> method,
             Q request,
             Function<A, R> result,
@@ -176,7 +176,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return first;
     }
 
-    /** Checks deadline, pause and silent attempts. {@link Calls} calls it every few milliseconds; there is no other timer. */
+    /** Checks deadline, pause and silent attempts. {@link ActiveCalls} calls it every few milliseconds; there is no other timer. */
     void tick(long now) {
         if (now - due < 0) return;
         boolean resume = false;
@@ -229,7 +229,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     }
 
     private void closed(Attempt attempt, Status status) {
-        var next = attempt.sent ? Refusals.next(status) : Next.ELSEWHERE;
+        var next = attempt.sent ? ErrorClassifier.next(status) : Next.ELSEWHERE;
         boolean last;
         boolean timeIsUp;
         synchronized (this) {
@@ -243,12 +243,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
         if (isDone()) return;
         if (timeIsUp) {
-            if (next == Next.REFUSED) fail(Refusals.exception(status));
+            if (next == Next.REFUSED) fail(ErrorClassifier.exception(status));
             else if (last) conclude();
             return;
         }
         switch (next) {
-            case REFUSED -> fail(Refusals.exception(status));
+            case REFUSED -> fail(ErrorClassifier.exception(status));
             case LOGIN -> {
                 calls.tokens().expired(attempt.token);
                 next();
@@ -301,7 +301,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         void start() {
             boolean started = false;
             try {
-                call.start(this, headers(token, Wire.needsLeader(request)));
+                call.start(this, headers(token, ProtoConverter.needsLeader(request)));
                 started = true;
                 call.request(2);
                 call.sendMessage(request);
@@ -325,13 +325,14 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         }
 
         String reason(Status status) {
-            return endpoint.url + ": " + (!givenUp ? Refusals.text(status) : sent ? "no answer" : "no connection");
+            return endpoint.url + ": "
+                    + (!givenUp ? ErrorClassifier.text(status) : sent ? "no answer" : "no connection");
         }
 
         @Override
         public void onMessage(A message) {
             if (method.getType() == MethodType.UNARY) answer = message;
-            else if (Wire.isAnswer(message)) finish(message);
+            else if (ProtoConverter.isAnswer(message)) finish(message);
             else call.request(1);
         }
 

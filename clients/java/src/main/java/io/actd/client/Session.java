@@ -1,6 +1,6 @@
 package io.actd.client;
 
-import io.actd.client.Requests.LeaseLife;
+import io.actd.client.RpcClient.LeaseLife;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,9 +50,9 @@ public final class Session implements AutoCloseable {
 
     static final Duration DEFAULT_LIFE = Duration.ofSeconds(10);
 
-    private final Requests requests;
+    private final RpcClient requests;
     private final ScheduledExecutorService timer;
-    private final Serial callbacks;
+    private final SerialExecutor callbacks;
     private final long lease;
     private final Duration life;
     private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
@@ -61,17 +61,17 @@ public final class Session implements AutoCloseable {
     private volatile State state = State.HELD;
 
     private Session(
-            Requests requests, ScheduledExecutorService timer, Executor executor, LeaseLife granted, Term term) {
+            RpcClient requests, ScheduledExecutorService timer, Executor executor, LeaseLife granted, Term term) {
         this.requests = requests;
         this.timer = timer;
-        this.callbacks = new Serial(executor, () -> {});
+        this.callbacks = new SerialExecutor(executor, () -> {});
         this.lease = granted.id();
         this.life = Duration.ofSeconds(granted.seconds());
         this.term = term;
     }
 
     static CompletableFuture<Session> open(
-            Requests requests, ScheduledExecutorService timer, Executor executor, Duration life) {
+            RpcClient requests, ScheduledExecutorService timer, Executor executor, Duration life) {
         var begin = Term.begin();
         return requests.grant(Math.max(1, life.toSeconds())).thenApply(granted -> {
             var session = new Session(requests, timer, executor, granted, begin.of(granted.seconds()));

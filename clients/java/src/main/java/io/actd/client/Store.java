@@ -30,9 +30,9 @@ public final class Store implements AutoCloseable {
     private final Endpoints endpoints;
     private final ScheduledExecutorService timer;
     private final Executor executor = Thread.ofVirtual().name("actd-client-", 0)::start;
-    private final Calls calls;
-    private final Requests requests;
-    private final Watches watches;
+    private final ActiveCalls calls;
+    private final RpcClient requests;
+    private final WatchMultiplexer watches;
     private final AsyncStore async;
     private volatile boolean closed;
 
@@ -43,9 +43,9 @@ public final class Store implements AutoCloseable {
                 1, Thread.ofPlatform().name("actd-client-timer").daemon().factory());
         scheduled.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.timer = scheduled;
-        this.calls = new Calls(settings, endpoints, timer);
-        this.requests = new Requests(calls);
-        this.watches = new Watches(calls, requests, timer, executor);
+        this.calls = new ActiveCalls(settings, endpoints, timer);
+        this.requests = new RpcClient(calls);
+        this.watches = new WatchMultiplexer(calls, requests, timer, executor);
         this.async = new AsyncStore(settings, requests, watches, timer, executor);
     }
 
@@ -104,7 +104,7 @@ public final class Store implements AutoCloseable {
     }
 
     /** For tests, which also send requests that this API does not offer. */
-    Calls calls() {
+    ActiveCalls calls() {
         return calls;
     }
 
@@ -212,7 +212,7 @@ public final class Store implements AutoCloseable {
         return begin(watches.open(keys, from, true, listener));
     }
 
-    private Watch begin(Watcher watcher) {
+    private Watch begin(WatchState watcher) {
         return await(watcher.begunWithin(settings.timeout()));
     }
 

@@ -103,7 +103,7 @@ class ClusterFaultTest {
         }
     }
 
-    private void start(Target target) {
+    private void start(ServerUnderTest target) {
         var peers = new ArrayList<String>();
         for (int i = 0; i < 3; i++) peers.add("http://127.0.0.1:" + Ports.free());
         var cluster = "m0=" + peers.get(0) + ",m1=" + peers.get(1) + ",m2=" + peers.get(2);
@@ -162,8 +162,8 @@ class ClusterFaultTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Target.class)
-    void no_call_hangs_and_each_event_is_told_once(Target target) throws Exception {
+    @EnumSource(ServerUnderTest.class)
+    void no_call_hangs_and_each_event_is_told_once(ServerUnderTest target) throws Exception {
         start(target);
         lead(members.getFirst());
         var urls = members.stream().map(member -> member.url).toArray(String[]::new);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.client.Session.State;
-import io.actd.testkit.Cable;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -72,8 +72,8 @@ class FaultTest extends ServerTest {
 
     @Test
     void a_silent_server_is_passed_over_by_reads_and_leaves_a_write_in_doubt() throws Exception {
-        try (var cable = new Cable(server.url());
-                var spare = new Cable(server.url())) {
+        try (var cable = new TcpProxy(server.url());
+                var spare = new TcpProxy(server.url())) {
             var settings = Settings.of(cable.url(), spare.url())
                     .withTimeout(Duration.ofSeconds(3))
                     .withPatience(PATIENCE);
@@ -93,7 +93,7 @@ class FaultTest extends ServerTest {
 
     @Test
     void a_client_finds_a_server_that_comes_back() throws Exception {
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(3)))) {
             client.put("e", "1");
             cable.refuse();
@@ -106,7 +106,7 @@ class FaultTest extends ServerTest {
     @Test
     @Tag("soak")
     void a_session_outlives_its_lease_while_the_store_answers_and_is_lost_before_its_keys_are() throws Exception {
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(cable.url()).withPatience(PATIENCE))) {
             var states = new LinkedBlockingQueue<State>();
             var session = client.session(Duration.ofSeconds(4));

@@ -11,8 +11,8 @@ import io.actd.protocol.api.AuthGrpc;
 import io.actd.protocol.api.AuthRoleAddRequest;
 import io.actd.protocol.api.AuthUserAddRequest;
 import io.actd.protocol.api.AuthUserGrantRoleRequest;
-import io.actd.testkit.Authority;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,8 +58,8 @@ class SecurityTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Target.class)
-    void a_client_logs_in_again_when_its_token_has_expired(Target target) throws Exception {
+    @EnumSource(ServerUnderTest.class)
+    void a_client_logs_in_again_when_its_token_has_expired(ServerUnderTest target) throws Exception {
         String url = "http://127.0.0.1:" + Ports.free();
         var settings = Settings.of(url);
         var root = settings.withLogin("root", "secret");
@@ -92,9 +92,9 @@ class SecurityTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Target.class)
-    void an_endpoint_without_a_scheme_is_encrypted_if_certificates_are_given(Target target) throws Exception {
-        new Authority(dir, "ca.crt").issue("server", "server", "127.0.0.1");
+    @EnumSource(ServerUnderTest.class)
+    void an_endpoint_without_a_scheme_is_encrypted_if_certificates_are_given(ServerUnderTest target) throws Exception {
+        new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
         var tls = Tls.trusting(dir.resolve("ca.crt"));
         String address = "127.0.0.1:" + Ports.free();
         var flags = Map.of(
@@ -111,11 +111,11 @@ class SecurityTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Target.class)
+    @EnumSource(ServerUnderTest.class)
     @Tag("soak")
-    void certificates_are_read_again_when_they_are_renewed(Target target) throws Exception {
-        new Authority(dir, "ca.crt").issue("server", "server", "127.0.0.1");
-        var authority = new Authority(dir, "clients.crt");
+    void certificates_are_read_again_when_they_are_renewed(ServerUnderTest target) throws Exception {
+        new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
+        var authority = new TestCa(dir, "clients.crt");
         authority.issue("client", "somebody");
         String url = "https://127.0.0.1:" + Ports.free();
         var flags = Map.of(
@@ -126,7 +126,7 @@ class SecurityTest {
         var tls = Tls.trusting(dir.resolve("ca.crt"));
         var settings = Settings.of(url).withTimeout(Duration.ofSeconds(2));
         var own = tls.withIdentity(dir.resolve("own.crt"), dir.resolve("own.key"));
-        new Authority(dir, "others.crt").issue("own", "stranger");
+        new TestCa(dir, "others.crt").issue("own", "stranger");
         try (var server = target.start(dir, url, flags);
                 var bare = Store.connect(settings.withTls(tls));
                 var distrustful = Store.connect(settings);

@@ -12,18 +12,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs each test against a server of actd and a server of etcd. */
 @ParameterizedClass
-@EnumSource(Target.class)
+@EnumSource(ServerUnderTest.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ServerTest {
     @Parameter
-    protected Target target;
+    protected ServerUnderTest target;
 
-    protected Target.Server server;
+    protected ServerUnderTest.Server server;
     /** A client with a direct connection to the server, without a {@code Cable}. */
     protected Store store;
 
     @BeforeParameterizedClassInvocation
-    void start(Target target, @TempDir Path dir) throws Exception {
+    void start(ServerUnderTest target, @TempDir Path dir) throws Exception {
         server = target.start(dir);
         store = Store.connect(Settings.of(server.url()).withTimeout(Duration.ofSeconds(30)));
         store.put("ready", ""); // a busy machine needs seconds to load all classes

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.Cable;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class WatchTest extends ServerTest {
     @Test
     void each_change_is_told_once_and_in_order_however_often_the_connection_breaks() throws Exception {
         var notes = new Notes();
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var client = Store.connect(cable.url());
                 var watch = client.watch(prefix("a/"), notes)) {
             for (int i = 0; i < 200; i++) {
@@ -90,7 +90,7 @@ class WatchTest extends ServerTest {
     @Test
     void a_watch_says_when_it_can_not_hear_and_hands_over_a_copy_if_history_is_gone() throws Exception {
         var notes = new Notes();
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var client = Store.connect(cable.url());
                 var watch = client.watch(prefix("b/"), notes)) {
             store.put("b/1", "1");
@@ -114,7 +114,7 @@ class WatchTest extends ServerTest {
         try (var first = begin(dir.resolve("1"), "http://127.0.0.1:1");
                 var empty = begin(dir.resolve("2"), "http://127.0.0.1:1");
                 var other = begin(dir.resolve("3"), "http://127.0.0.1:2");
-                var cable = new Cable(first.url());
+                var cable = new TcpProxy(first.url());
                 var client = Store.connect(cable.url());
                 var watch = client.watch(prefix("f/"), notes)) {
             for (int i = 0; i < 5; i++) {
@@ -139,7 +139,7 @@ class WatchTest extends ServerTest {
     }
 
     /** @param peer the cluster's id depends on it; a single member never connects to it */
-    private Target.Server begin(Path dir, String peer) throws Exception {
+    private ServerUnderTest.Server begin(Path dir, String peer) throws Exception {
         Files.createDirectories(dir);
         var flags = Map.of("initial-advertise-peer-urls", peer, "initial-cluster", "m1=" + peer);
         return target.start(dir, "http://127.0.0.1:" + Ports.free(), flags);

@@ -18,7 +18,7 @@ public final class ActdCluster {
     private final Path dir;
     private final List<ActdMember> members = new ArrayList<>();
 
-    ActdCluster(Servers servers, int size, Path dir) throws IOException {
+    ActdCluster(ServerLauncher servers, int size, Path dir) throws IOException {
         this.dir = dir;
         var peers = new ArrayList<String>();
         for (int i = 1; i <= size; i++) peers.add("m" + i + "=http://127.0.0.1:" + Ports.free());

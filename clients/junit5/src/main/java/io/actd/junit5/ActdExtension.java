@@ -18,9 +18,9 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
         return !AnnotationSupport.isAnnotated(context.getRequiredTestClass(), ActdTest.class);
     }
 
-    private static Clusters clusters(ExtensionContext context) {
+    private static ClusterFactory clusters(ExtensionContext context) {
         var early = EarlyStart.clusters();
-        return early != null ? early : context.getRoot().getStore(OURS).getOrComputeIfAbsent(Clusters.class);
+        return early != null ? early : context.getRoot().getStore(OURS).getOrComputeIfAbsent(ClusterFactory.class);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.actd.junit5;
 
-import io.actd.testkit.Cable;
+import io.actd.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One member of the store, with methods that cause faults. */
 public final class ActdMember {
-    private final Servers servers;
+    private final ServerLauncher servers;
     private final Map<String, String> flags;
-    private final Cable clients;
+    private final TcpProxy clients;
     private @Nullable Server server;
     private boolean cutOff;
     private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
 
-    ActdMember(Servers servers, String name, String peerUrl, String cluster, Path dir) throws IOException {
+    ActdMember(ServerLauncher servers, String name, String peerUrl, String cluster, Path dir) throws IOException {
         this.servers = servers;
-        this.clients = new Cable("http://127.0.0.1:1");
+        this.clients = new TcpProxy("http://127.0.0.1:1");
         this.flags = new HashMap<>(Map.of(
                 "name",
                 name,

@@ -17,23 +17,23 @@ import org.junit.platform.launcher.TestPlan;
  */
 public final class EarlyStart implements LauncherSessionListener {
     /** Of the tests that this thread and its children run. */
-    private static final ThreadLocal<@Nullable Clusters> RUNNING = new InheritableThreadLocal<>();
+    private static final ThreadLocal<@Nullable ClusterFactory> RUNNING = new InheritableThreadLocal<>();
 
     /** Null until the session has a class that needs members. */
-    private @Nullable Clusters clusters;
+    private @Nullable ClusterFactory clusters;
 
     /** Called by JUnit, for each session. */
     public EarlyStart() {}
 
     /** Null if the tool that runs the tests has switched JUnit's listeners off. */
-    static @Nullable Clusters clusters() {
+    static @Nullable ClusterFactory clusters() {
         return RUNNING.get();
     }
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         session.getLauncher().registerTestExecutionListeners(new TestExecutionListener() {
-            private @Nullable Clusters outer;
+            private @Nullable ClusterFactory outer;
 
             @Override
             public void testPlanExecutionStarted(TestPlan plan) {
@@ -62,7 +62,7 @@ public final class EarlyStart implements LauncherSessionListener {
 
     private void begin(ActdTest first) {
         try {
-            clusters = new Clusters();
+            clusters = new ClusterFactory();
             clusters.startEarly(first.members());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -12,7 +12,7 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Finds services that {@link Registration} or Go programs have registered: {@code pekko.discovery.method = actd}. It answers from
+ * Finds services that {@link ServiceRegistration} or Go programs have registered: {@code pekko.discovery.method = actd}. It answers from
  * a local copy that follows the store. Until the first copy is read, lookups fail: an empty answer would mean that the service
  * has no address.
  */

@@ -48,7 +48,7 @@ public final class ActdLease extends Lease {
     private final String key;
     private final Duration timeout;
     /** Null unless this is the lease of the split brain resolver. */
-    private final @Nullable ResolverRules resolver;
+    private final @Nullable SplitBrainLeasePolicy resolver;
 
     /** The key with the name of the last node that has borrowed the lease. Only its side may take the lease while the key exists. */
     private final String loan;
@@ -69,7 +69,7 @@ public final class ActdLease extends Lease {
         this.store = ActdStore.get(system);
         this.key = store.prefix() + "lease/" + settings.leaseName();
         this.timeout = settings.timeoutSettings().getOperationTimeout();
-        this.resolver = ResolverRules.of(settings.leaseName(), system);
+        this.resolver = SplitBrainLeasePolicy.of(settings.leaseName(), system);
         this.loan = store.prefix() + "loan/" + settings.leaseName();
     }
 

@@ -1,6 +1,6 @@
 /**
  * Modules for Pekko applications that use actd or etcd: leases for the split brain resolver, singletons and shards
- * ({@link io.actd.pekko.ActdLease}), the start of a cluster ({@link io.actd.pekko.Join}), and service discovery
+ * ({@link io.actd.pekko.ActdLease}), the start of a cluster ({@link io.actd.pekko.ClusterJoin}), and service discovery
  * ({@link io.actd.pekko.ActdDiscovery}). All of them share the client of their actor system ({@link io.actd.pekko.ActdStore}).
  */
 @NullMarked

@@ -10,7 +10,7 @@ import io.actd.client.Op;
 import io.actd.client.Store;
 import io.actd.junit5.ActdCluster;
 import io.actd.junit5.ActdTest;
-import io.actd.testkit.Cable;
+import io.actd.testkit.TcpProxy;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -34,8 +34,8 @@ class LeaseIT {
 
     @BeforeEach
     void start(ActdCluster cluster) {
-        one = Systems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
-        two = Systems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
+        one = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
+        two = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 10s");
     }
 
     @AfterEach
@@ -81,7 +81,7 @@ class LeaseIT {
     @Test
     void the_resolver_keeps_its_lease_after_each_decision(ActdCluster cluster) throws Exception {
         one.terminate();
-        one = Systems.start(
+        one = TestActorSystems.start(
                 cluster.endpoints(),
                 "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s, actd.lease.lease-operation-timeout = 10s");
         var lease = lease(one, "orders-pekko-sbr", "majority");
@@ -104,9 +104,9 @@ class LeaseIT {
         one.terminate();
         var settings =
                 "actd { prefix = side, lease.lease-operation-timeout = 10s }, pekko.cluster.split-brain-resolver.lease-majority.release-after = 0s";
-        one = Systems.start(cluster.endpoints(), settings);
+        one = TestActorSystems.start(cluster.endpoints(), settings);
         two.terminate();
-        two = Systems.start(cluster.endpoints(), settings);
+        two = TestActorSystems.start(cluster.endpoints(), settings);
         var owner =
                 lease(one, "orders-pekko-sbr", Cluster.get(one).selfAddress().hostPort());
         var leader = lease(two, "orders-pekko-sbr", "leader");
@@ -114,7 +114,7 @@ class LeaseIT {
         assertFalse(done(leader.acquire()), "they are not in one cluster yet");
 
         for (var system : new ActorSystem[] {one, two})
-            Join.cluster(system).toCompletableFuture().get();
+            ClusterJoin.cluster(system).toCompletableFuture().get();
         assertFalse(done(leader.acquire()), "it has decided while it did not reach the owner");
         assertFalse(leader.checkLease());
         assertTrue(done(leader.acquire()));
@@ -151,9 +151,9 @@ class LeaseIT {
     @Test
     @Tag("soak")
     void a_lease_is_kept_over_time_and_lost_before_another_owner_gets_it(ActdCluster cluster) throws Exception {
-        try (var cable = new Cable(cluster.leader().url())) {
+        try (var cable = new TcpProxy(cluster.leader().url())) {
             one.terminate();
-            one = Systems.start(cable.url(), "");
+            one = TestActorSystems.start(cable.url(), "");
             var lost = new LinkedBlockingQueue<Optional<Throwable>>();
             var lease = lease(one, "kept", "owner");
             assertTrue(done(lease.acquire(lost::add)));
@@ -178,7 +178,7 @@ class LeaseIT {
 
     @Test
     void a_store_that_answers_late_gives_no_lease(ActdCluster cluster) throws Exception {
-        var hasty = Systems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 1s");
+        var hasty = TestActorSystems.start(cluster.endpoints(), "actd.lease.lease-operation-timeout = 1s");
         try {
             acquireSoon(lease(hasty, "f", "owner"));
             cluster.members().forEach(member -> member.pause());

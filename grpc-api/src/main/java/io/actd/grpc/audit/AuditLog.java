@@ -3,8 +3,8 @@ package io.actd.grpc.audit;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Audit;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.Auditor;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.protocol.api.ResponseHeader;
@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one line of JSON for each request when it is answered. */
-public final class AuditLog implements Audit {
+public final class AuditLog implements Auditor {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -29,24 +29,24 @@ public final class AuditLog implements Audit {
     private record Form(
             AuditConfig.@Nullable Kind kind,
             String name,
-            Shape shape,
+            AuditedFields shape,
             @Nullable FieldDescriptor header) {
         static Form of(MethodDescriptor method) {
             var name = "/" + method.getService().getFullName() + "/" + method.getName();
             return new Form(
                     AuditConfig.Kind.of(method),
                     name,
-                    Shape.of(method.getInputType()),
+                    AuditedFields.of(method.getInputType()),
                     method.getOutputType().findFieldByName("header"));
         }
     }
 
     private final AuditConfig config;
     private final KeyFilter keys;
-    private final Access access;
+    private final AccessControl access;
     private final Map<MethodDescriptor, Form> forms = new ConcurrentHashMap<>();
 
-    public AuditLog(AuditConfig config, Access access) {
+    public AuditLog(AuditConfig config, AccessControl access) {
         this.config = config;
         this.keys = new KeyFilter(config.prefixes());
         this.access = access;
@@ -87,7 +87,7 @@ public final class AuditLog implements Audit {
         @Override
         public void ended(GrpcStatus status, @Nullable Message response) {
             long micros = (System.nanoTime() - begunNanos) / 1000;
-            try (var line = new Line()) {
+            try (var line = new AuditRecord()) {
                 var json = line.json;
                 json.writeStartObject();
                 json.writeStringField("ts", TIME.format(Instant.now()));

@@ -2,8 +2,8 @@ package io.actd.grpc.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.actd.persistence.environment.Memory;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import java.util.Queue;
@@ -19,15 +19,15 @@ final class AuditedStream {
     private static final int SMALL_BYTES = 512;
 
     /** An entry retains its request, which has so many bytes. */
-    private record Unanswered(Audit.Entry entry, int bytes) {}
+    private record Unanswered(Auditor.Entry entry, int bytes) {}
 
-    private final Audit audit;
+    private final Auditor audit;
     private final MethodDescriptor method;
     private final Caller caller;
-    private final Memory.Reservation memory;
+    private final MemoryBudgets.Reservation memory;
     private final Queue<Unanswered> unanswered = new ConcurrentLinkedQueue<>();
 
-    AuditedStream(Audit audit, MethodDescriptor method, Caller caller, Memory.Share calls) {
+    AuditedStream(Auditor audit, MethodDescriptor method, Caller caller, MemoryBudgets.Share calls) {
         this.memory = calls.reserve();
         this.audit = audit;
         this.method = method;
@@ -40,7 +40,7 @@ final class AuditedStream {
         var entry = makesNone ? null : audit.begin(method, request, caller);
         if (entry != null) {
             unanswered.add(new Unanswered(entry, request.getSerializedSize()));
-            if (!resize(request.getSerializedSize())) throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+            if (!resize(request.getSerializedSize())) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
         return audit.room().thenApply(room -> request);
     }

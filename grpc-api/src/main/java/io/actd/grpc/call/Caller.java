@@ -1,6 +1,6 @@
 package io.actd.grpc.call;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +30,10 @@ public record Caller(
         @Nullable String apiVersion,
         @Nullable String traceParent,
         long deadlineNanos,
-        @Nullable Memory connectionMemory) {
+        @Nullable MemoryBudgets connectionMemory) {
     /** The request attribute with {@link #connectionMemory}. */
-    public static final AttributeKey<Memory> CONNECTION_MEMORY = AttributeKey.create("connection-memory", Memory.class);
+    public static final AttributeKey<MemoryBudgets> CONNECTION_MEMORY =
+            AttributeKey.create("connection-memory", MemoryBudgets.class);
 
     /** Equal for calls of the same connection. The address is not enough: clients of a unix socket have none. */
     public Object connection() {
@@ -40,7 +41,7 @@ public record Caller(
     }
 
     /** The share that the bytes of this call count in. */
-    public Memory.Share memory(Memory.Holder holder, Memory member) {
+    public MemoryBudgets.Share memory(MemoryBudgets.Budget holder, MemoryBudgets member) {
         return (connectionMemory == null ? member : connectionMemory).of(holder);
     }
 

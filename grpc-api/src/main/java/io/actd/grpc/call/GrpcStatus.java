@@ -1,6 +1,6 @@
 package io.actd.grpc.call;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import java.util.List;
 
 /**
@@ -47,7 +47,7 @@ public record GrpcStatus(int code, String message) {
         return NAMES.get(code);
     }
 
-    public static GrpcStatus of(Refusal refusal) {
+    public static GrpcStatus of(EtcdError refusal) {
         return new GrpcStatus(refusal.code(), refusal.text());
     }
 

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The RPCs of the services by name, for gRPC and for the JSON gateway. pekko-grpc's interfaces have no parameter for the caller, so
- * a method finds its call in gRPC's {@link Context}: see {@link Call#current} and {@link StreamCall#current}.
+ * a method finds its call in gRPC's {@link Context}: see {@link UnaryCall#current} and {@link StreamCall#current}.
  *
  * <p>Fill it, then read it from any number of threads.
  */
 public final class MethodTable {
     private final ApiMetrics metrics;
-    private final Map<String, Map<String, Method>> services = new HashMap<>();
+    private final Map<String, Map<String, RpcMethod>> services = new HashMap<>();
     private final List<ServiceDescription> descriptions = new ArrayList<>();
 
     public MethodTable(ApiMetrics metrics) {
@@ -43,14 +43,14 @@ public final class MethodTable {
     public void add(ServiceDescription description, Object service) {
         var name = description.name();
         var descriptor = description.descriptor().findServiceByName(name.substring(name.lastIndexOf('.') + 1));
-        var methods = new HashMap<String, Method>();
+        var methods = new HashMap<String, RpcMethod>();
         for (var method : descriptor.getMethods()) methods.put(method.getName(), bind(method, service));
         services.put(name, methods);
         descriptions.add(description);
     }
 
     /** The methods of a service by name, null if there is no such service. */
-    public @Nullable Map<String, Method> service(String name) {
+    public @Nullable Map<String, RpcMethod> service(String name) {
         return services.get(name);
     }
 
@@ -58,7 +58,7 @@ public final class MethodTable {
         return List.copyOf(descriptions);
     }
 
-    private Method bind(MethodDescriptor descriptor, Object service) {
+    private RpcMethod bind(MethodDescriptor descriptor, Object service) {
         var target = new Target(
                 service,
                 Stream.of(service.getClass().getMethods())
@@ -69,23 +69,23 @@ public final class MethodTable {
                                 () -> new IllegalArgumentException(descriptor.getFullName() + " needs @Requires")));
         var requires = target.method().getAnnotation(Requires.class);
         if (!descriptor.isServerStreaming())
-            return new Method.Unary<>(descriptor, requires, counters(descriptor), target.parser(), target::unary);
+            return new RpcMethod.Unary<>(descriptor, requires, counters(descriptor), target.parser(), target::unary);
         // The events of one revision must be in one response, however large that gets.
         boolean inParts = descriptor.getOutputType().equals(WatchResponse.getDescriptor());
-        return new Method.Streaming<>(
+        return new RpcMethod.Streaming<>(
                 descriptor, requires, counters(descriptor), target.parser(), inParts, (requests, caller) -> {
                     var call = new StreamCall(caller);
                     var responses = descriptor.isClientStreaming()
                             ? target.stream(requests, call)
                             : first(requests).flatMapConcat(request -> target.stream(request, call));
-                    return responses.map(inParts ? call::resolve : StreamResponse.Whole::new);
+                    return responses.map(inParts ? call::resolve : StreamMessage.Whole::new);
                 });
     }
 
     private static Source<Message, NotUsed> first(Source<Message, NotUsed> requests) {
         // Lazy, because a failed source would fail at once, before its turn.
-        var missing = Source.lazySource(
-                () -> Source.<Message>failed(new RpcFailure(GrpcStatus.internal("grpc: received no request message"))));
+        var missing = Source.lazySource(() ->
+                Source.<Message>failed(new RpcException(GrpcStatus.internal("grpc: received no request message"))));
         return requests.orElse(missing).take(1);
     }
 
@@ -111,8 +111,8 @@ public final class MethodTable {
             }
         }
 
-        CompletionStage<Message> unary(Message request, Call call) {
-            return (CompletionStage<Message>) invoke(Context.ROOT.withValue(Call.KEY, call), request);
+        CompletionStage<Message> unary(Message request, UnaryCall call) {
+            return (CompletionStage<Message>) invoke(Context.ROOT.withValue(UnaryCall.KEY, call), request);
         }
 
         Source<Message, NotUsed> stream(Object argument, StreamCall call) {

@@ -1,6 +1,6 @@
 package io.actd.grpc.call;
 
-/** The callers that the {@link CallChain} lets in while authentication is on. Every method must name them. */
+/** The callers that the {@link CallPipeline} lets in while authentication is on. Every method must name them. */
 public enum Permission {
     ANYBODY,
     USER,

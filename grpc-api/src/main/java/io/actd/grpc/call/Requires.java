@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** What the {@link CallChain} checks before it calls this method of a service. Every RPC must have it. */
+/** What the {@link CallPipeline} checks before it calls this method of a service. Every RPC must have it. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Requires {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamCall {
     static final Context.Key<StreamCall> KEY = Context.key("stream-call");
 
-    private record Attached(Message head, StreamResponse.InParts response) {}
+    private record Attached(Message head, StreamMessage.InParts response) {}
 
     private final Caller caller;
     private volatile @Nullable Attached attached;
@@ -33,16 +33,16 @@ public final class StreamCall {
      *
      * @return {@code head}
      */
-    public <R extends Message> R attach(R head, StreamResponse.InParts response) {
+    public <R extends Message> R attach(R head, StreamMessage.InParts response) {
         attached = new Attached(head, response);
         return head;
     }
 
     /** What to send for a message that the method's stream has emitted. */
     @SuppressWarnings("ReferenceEquality") // an equal message is another response
-    StreamResponse resolve(Message message) {
+    StreamMessage resolve(Message message) {
         var large = attached;
-        if (large == null || large.head() != message) return StreamResponse.of(message);
+        if (large == null || large.head() != message) return StreamMessage.of(message);
         attached = null;
         return large.response();
     }

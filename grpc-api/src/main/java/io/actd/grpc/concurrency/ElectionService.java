@@ -3,15 +3,15 @@ package io.actd.grpc.concurrency;
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
 import com.google.protobuf.ByteString;
-import io.actd.grpc.call.Call;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.limit.OpenCallBudget;
 import io.actd.grpc.stream.WatchService;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -40,10 +40,10 @@ public final class ElectionService implements Election {
 
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
-    private final Lines lines;
+    private final WaitQueues lines;
     private final WatchService watches;
 
-    public ElectionService(Lines lines, WatchService watches) {
+    public ElectionService(WaitQueues lines, WatchService watches) {
         this.lines = lines;
         this.watches = watches;
     }
@@ -51,8 +51,8 @@ public final class ElectionService implements Election {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<CampaignResponse> campaign(CampaignRequest request) {
-        var call = Call.current();
-        var turn = Turn.await(lines, request.getName(), request.getLease(), request.getValue(), call);
+        var call = UnaryCall.current();
+        var turn = LockWaiter.await(lines, request.getName(), request.getLease(), request.getValue(), call);
         return turn.thenApply(won -> {
             var place = won.place();
             var leader = LeaderKey.newBuilder()
@@ -71,16 +71,16 @@ public final class ElectionService implements Election {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
-        var call = Call.current();
-        if (!request.hasLeader()) throw Lines.failure(NO_LEADER_KEY);
+        var call = UnaryCall.current();
+        if (!request.hasLeader()) throw WaitQueues.failure(NO_LEADER_KEY);
         var leader = request.getLeader();
         return lines.lease(leader.getLease(), call.caller())
                 .thenCompose(lease -> lines.txn(
-                        Lines.ifCreatedAt(leader.getRev(), leader.getKey())
-                                .addSuccess(Lines.put(leader.getKey(), request.getValue(), lease)),
+                        WaitQueues.ifCreatedAt(leader.getRev(), leader.getKey())
+                                .addSuccess(WaitQueues.put(leader.getKey(), request.getValue(), lease)),
                         call.caller()))
                 .thenApply(response -> {
-                    if (!response.getSucceeded()) throw Lines.failure(NOT_LEADER);
+                    if (!response.getSucceeded()) throw WaitQueues.failure(NOT_LEADER);
                     return ProclaimResponse.newBuilder()
                             .setHeader(response.getHeader())
                             .build();
@@ -90,9 +90,9 @@ public final class ElectionService implements Election {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         return lines.first(request.getName(), call.caller()).thenApply(first -> {
-            if (first.getKvsCount() == 0) throw Lines.failure("election: no leader");
+            if (first.getKvsCount() == 0) throw WaitQueues.failure("election: no leader");
             return response(first.getHeader(), first.getKvs(0));
         });
     }
@@ -105,10 +105,11 @@ public final class ElectionService implements Election {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<ResignResponse> resign(ResignRequest request) {
-        var call = Call.current();
-        if (!request.hasLeader()) throw Lines.failure(NO_LEADER_KEY);
+        var call = UnaryCall.current();
+        if (!request.hasLeader()) throw WaitQueues.failure(NO_LEADER_KEY);
         var leader = request.getLeader();
-        var txn = Lines.ifCreatedAt(leader.getRev(), leader.getKey()).addSuccess(Lines.delete(leader.getKey()));
+        var txn =
+                WaitQueues.ifCreatedAt(leader.getRev(), leader.getKey()).addSuccess(WaitQueues.delete(leader.getKey()));
         return lines.txn(txn, call.caller()).thenApply(response -> ResignResponse.newBuilder()
                 .setHeader(response.getHeader())
                 .build());
@@ -135,7 +136,7 @@ public final class ElectionService implements Election {
         /** Reserves memory for the stream, the one within it that follows a leader, the name and that leader's key-value. */
         void hold(long leaderBytes) {
             if (!memory.growTo(2 * OpenCallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
-                throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+                throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
     }
 
@@ -143,7 +144,7 @@ public final class ElectionService implements Election {
     private Source<LeaderResponse, NotUsed> reign(Observer observer, RangeResponse first) {
         long from = first.getHeader().getRevision() + 1;
         if (first.getKvsCount() > 0) return reign(observer, response(first.getHeader(), first.getKvs(0)), from);
-        var puts = watch(Lines.all(observer.name()), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
+        var puts = watch(WaitQueues.all(observer.name()), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
         return events(puts, observer.caller()).take(1).flatMapConcat(event -> {
             var kv = event.second().getKv();
             var header = event.first().toBuilder().setRevision(kv.getModRevision());
@@ -171,7 +172,7 @@ public final class ElectionService implements Election {
     private Source<Pair<ResponseHeader, Event>, NotUsed> events(WatchCreateRequest.Builder create, Caller caller) {
         return watches.watch(WatchRequest.newBuilder().setCreateRequest(create).build(), caller)
                 .takeWhile(response -> {
-                    if (Lines.isRejected(response)) throw Lines.failure(response.getCancelReason());
+                    if (WaitQueues.isRejected(response)) throw WaitQueues.failure(response.getCancelReason());
                     return !response.getCanceled();
                 })
                 .mapConcat(ElectionService::events);

@@ -2,8 +2,8 @@ package io.actd.grpc.concurrency;
 
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
-import io.actd.grpc.call.Call;
 import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.UnaryCall;
 import io.actd.protocol.lock.Lock;
 import io.actd.protocol.lock.LockRequest;
 import io.actd.protocol.lock.LockResponse;
@@ -13,16 +13,16 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code v3lockpb.Lock} (spec locks.md). */
 public final class LockService implements Lock {
-    private final Lines lines;
+    private final WaitQueues lines;
 
-    public LockService(Lines lines) {
+    public LockService(WaitQueues lines) {
         this.lines = lines;
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LockResponse> lock(LockRequest request) {
-        return Turn.await(lines, request.getName(), request.getLease(), null, Call.current())
+        return LockWaiter.await(lines, request.getName(), request.getLease(), null, UnaryCall.current())
                 .thenApply(won -> LockResponse.newBuilder()
                         .setHeader(won.now())
                         .setKey(won.place().key())
@@ -33,8 +33,9 @@ public final class LockService implements Lock {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
-        return lines.delete(request.getKey(), Call.current().caller()).thenApply(deleted -> UnlockResponse.newBuilder()
-                .setHeader(deleted.getHeader())
-                .build());
+        return lines.delete(request.getKey(), UnaryCall.current().caller())
+                .thenApply(deleted -> UnlockResponse.newBuilder()
+                        .setHeader(deleted.getHeader())
+                        .build());
     }
 }

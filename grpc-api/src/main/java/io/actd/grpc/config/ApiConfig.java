@@ -1,7 +1,7 @@
 package io.actd.grpc.config;
 
 import io.actd.grpc.audit.AuditConfig;
-import io.actd.grpc.auth.LoginConfig;
+import io.actd.grpc.auth.AuthConfig;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ public record ApiConfig(
         Set<String> hostWhitelist,
         boolean learnerReads,
         boolean gateway,
-        LoginConfig login,
+        AuthConfig login,
         @Nullable AuditConfig audit) {
     /** Most calls open at once on one connection. */
     public static final int MAX_STREAMS = 16_384;
@@ -71,12 +71,12 @@ public record ApiConfig(
                 Set.of("*"),
                 false,
                 true,
-                LoginConfig.DEFAULTS,
+                AuthConfig.DEFAULTS,
                 null);
     }
 
     /** The same with other logins and another audit log. */
-    public ApiConfig with(LoginConfig logins, @Nullable AuditConfig otherAudit) {
+    public ApiConfig with(AuthConfig logins, @Nullable AuditConfig otherAudit) {
         return new ApiConfig(
                 serverVersion,
                 maxRequestBytes,

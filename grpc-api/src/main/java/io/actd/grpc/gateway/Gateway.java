@@ -2,16 +2,16 @@ package io.actd.grpc.gateway;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.actd.grpc.call.CallChain;
+import io.actd.grpc.call.CallPipeline;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.Method;
 import io.actd.grpc.call.MethodTable;
-import io.actd.grpc.call.RpcFailure;
-import io.actd.grpc.call.StreamedResponse;
-import io.actd.persistence.environment.Memory;
-import io.actd.protocol.Refusal;
+import io.actd.grpc.call.ResponseSource;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.call.RpcMethod;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,16 +32,16 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
-/** Reads requests in JSON, hands them to the {@link CallChain} and writes its answers as JSON. */
+/** Reads requests in JSON, hands them to the {@link CallPipeline} and writes its answers as JSON. */
 public final class Gateway {
     private static final GrpcStatus NOT_FOUND = new GrpcStatus(GrpcStatus.NOT_FOUND, "Not Found");
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
 
-    private final Map<String, Method> routes = new HashMap<>();
-    private final CallChain chain;
+    private final Map<String, RpcMethod> routes = new HashMap<>();
+    private final CallPipeline chain;
     private final Materializer materializer;
-    private final Memory memory;
-    private final Bodies bodies;
+    private final MemoryBudgets memory;
+    private final RequestBodyReader bodies;
     private final JsonStreams streams;
 
     /**
@@ -51,10 +51,10 @@ public final class Gateway {
      */
     public Gateway(
             MethodTable methods,
-            CallChain chain,
+            CallPipeline chain,
             int maxBytes,
             ActorSystem<?> system,
-            Memory memory,
+            MemoryBudgets memory,
             Duration patience) {
         Routes.BY_PATH.forEach((path, name) -> {
             var names = name.split("/");
@@ -64,7 +64,7 @@ public final class Gateway {
         this.chain = chain;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.memory = memory;
-        this.bodies = new Bodies(maxBytes, memory, patience, materializer);
+        this.bodies = new RequestBodyReader(maxBytes, memory, patience, materializer);
         this.streams = new JsonStreams(chain, bodies);
     }
 
@@ -85,20 +85,20 @@ public final class Gateway {
     public CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
         try {
             var method = routes.get(path);
-            if (method == null) throw new RpcFailure(NOT_FOUND);
+            if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(AttributeKeys.webSocketUpgrade);
             if (socket.isPresent()) {
                 var response =
                         WebSocket.open(socket.get(), request, (frames, caller) -> answers(method, frames, caller));
                 return CompletableFuture.completedFuture(response);
             }
-            if (!isPost(request)) throw new RpcFailure(WRONG_METHOD);
+            if (!isPost(request)) throw new RpcException(WRONG_METHOD);
             var headers = JsonHeaders.of(request, new Metadata());
             return switch (method) {
-                case Method.Unary<?> unary -> unary(unary, request, headers);
-                case Method.Streaming<?> streaming -> streams.serve(streaming, request, headers);
+                case RpcMethod.Unary<?> unary -> unary(unary, request, headers);
+                case RpcMethod.Streaming<?> streaming -> streams.serve(streaming, request, headers);
             };
-        } catch (RpcFailure failure) {
+        } catch (RpcException failure) {
             request.discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(JsonResponses.failed(failure.status(), false));
         }
@@ -117,43 +117,44 @@ public final class Gateway {
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
-            Method.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
-        var answer = new JsonAnswer(
+            RpcMethod.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
+        var answer = new JsonResponseWriter(
                 headers.trailers(),
-                headers.caller().memory(Memory.Holder.REPLIES, memory),
+                headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory),
                 (response, to) -> sendLong(request, response, to));
         bodies.whole(request, headers.caller()).whenComplete((body, failure) -> {
             if (failure == null) serve(method, body, headers.caller(), answer);
-            else answer.failed(RpcFailure.of(failure).status());
+            else answer.failed(RpcException.of(failure).status());
         });
         return answer;
     }
 
-    private <Q extends Message> void serve(Method.Unary<Q> method, ByteString body, Caller caller, JsonAnswer answer) {
+    private <Q extends Message> void serve(
+            RpcMethod.Unary<Q> method, ByteString body, Caller caller, JsonResponseWriter answer) {
         try {
             var call = chain.serve(method, bodies.message(body, method.requests()), caller, answer);
             if (caller.deadlineNanos() == 0 || answer.isDone()) return;
             var timer = materializer.scheduleOnce(
-                    DurationConverters.toScala(caller.patience()), () -> call.abort(Refusal.DEADLINE_EXCEEDED));
+                    DurationConverters.toScala(caller.patience()), () -> call.abort(EtcdError.DEADLINE_EXCEEDED));
             answer.whenComplete((response, none) -> timer.cancel());
         } catch (RuntimeException | StackOverflowError e) {
-            answer.failed(RpcFailure.of(e).status());
+            answer.failed(RpcException.of(e).status());
         }
     }
 
-    private void sendLong(HttpRequest request, StreamedResponse response, JsonAnswer answer) {
+    private void sendLong(HttpRequest request, ResponseSource response, JsonResponseWriter answer) {
         var json = response.source(JsonTranscoder::inParts);
         streams.begin(json, request).whenComplete((begun, failure) -> {
-            if (failure != null) answer.failed(RpcFailure.of(failure).status());
+            if (failure != null) answer.failed(RpcException.of(failure).status());
             else answer.complete(JsonResponses.ok(Source.from(begun.first()).concat(begun.second())));
         });
     }
 
     /** A web socket serves only streams: any other call would be answered after its client has gone. */
-    private Source<TextMessage, ?> answers(Method method, Source<ByteString, ?> frames, Caller caller) {
+    private Source<TextMessage, ?> answers(RpcMethod method, Source<ByteString, ?> frames, Caller caller) {
         return switch (method) {
-            case Method.Unary<?> unary -> Source.never();
-            case Method.Streaming<?> streaming -> streams.answers(streaming, frames, caller);
+            case RpcMethod.Unary<?> unary -> Source.never();
+            case RpcMethod.Streaming<?> streaming -> streams.answers(streaming, frames, caller);
         };
     }
 }

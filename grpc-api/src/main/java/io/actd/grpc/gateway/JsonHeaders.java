@@ -3,7 +3,7 @@ package io.actd.grpc.gateway;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;
@@ -27,7 +27,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
             'u', TimeUnit.MICROSECONDS,
             'n', TimeUnit.NANOSECONDS);
 
-    /** @param metadata fields that did not come as headers; throws {@link RpcFailure} for a malformed timeout or binary header */
+    /** @param metadata fields that did not come as headers; throws {@link RpcException} for a malformed timeout or binary header */
     static JsonHeaders of(HttpRequest request, Metadata metadata) {
         boolean trailers = false;
         var headers = ((org.apache.pekko.http.scaladsl.model.HttpRequest) request).headers();
@@ -37,7 +37,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
             if (name.startsWith(METADATA)) {
                 if (name.endsWith("-bin")) requireBase64(name, header.value());
                 var key = name.substring(METADATA.length());
-                if (key.isEmpty()) throw new RpcFailure(GrpcStatus.internal("there is an empty key in the header"));
+                if (key.isEmpty()) throw new RpcException(GrpcStatus.internal("there is an empty key in the header"));
                 metadata.add(key, header.value());
             } else if (name.equals("authorization") || name.equals("traceparent")) {
                 metadata.add(name, header.value());
@@ -83,7 +83,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
     }
 
-    private static RpcFailure invalid(String text) {
-        return new RpcFailure(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
+    private static RpcException invalid(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
     }
 }

@@ -12,8 +12,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.NestedMessages;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.grpc.call.RpcException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -34,7 +34,7 @@ final class JsonReader {
             .build();
 
     private final JsonParser in;
-    private final NestedMessages nested = new NestedMessages();
+    private final NestedMessageCounter nested = new NestedMessageCounter();
 
     private JsonReader(JsonParser in) {
         this.in = in;
@@ -42,7 +42,7 @@ final class JsonReader {
 
     /**
      * The message that the first value says; what follows it is not looked at. No value at all is an empty message. Throws
-     * {@link RpcFailure} if the value can not be read.
+     * {@link RpcException} if the value can not be read.
      */
     static <Q extends Message> Q read(byte[] json, Parser<Q> parser) {
         int from = 0;
@@ -75,8 +75,8 @@ final class JsonReader {
         return b == ' ' || b == '\n' || b == '\r' || b == '\t';
     }
 
-    private static RpcFailure invalid(String text) {
-        return new RpcFailure(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
+    private static RpcException invalid(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text));
     }
 
     /** Reads the fields of a message, from after the opening brace to the closing brace. */
@@ -214,7 +214,7 @@ final class JsonReader {
                 .noneMatch(point -> point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE);
     }
 
-    private RpcFailure wrong(FieldDescriptor field) throws IOException {
+    private RpcException wrong(FieldDescriptor field) throws IOException {
         var kind = field.getType().name().toLowerCase(java.util.Locale.ROOT);
         var text = in.getText();
         var shown = text.length() > 64 ? text.substring(0, 64) + "…" : text;

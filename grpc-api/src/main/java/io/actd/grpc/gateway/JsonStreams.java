@@ -1,12 +1,12 @@
 package io.actd.grpc.gateway;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.call.CallChain;
+import io.actd.grpc.call.CallPipeline;
 import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.Method;
-import io.actd.grpc.call.Pending;
-import io.actd.grpc.call.RpcFailure;
-import io.actd.grpc.call.StreamResponse;
+import io.actd.grpc.call.PendingResponse;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.call.RpcMethod;
+import io.actd.grpc.call.StreamMessage;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -22,9 +22,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
-record JsonStreams(CallChain chain, Bodies bodies) {
+record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
-            Method.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
+            RpcMethod.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
             // Clients of HTTP/1 read no response before they have sent their whole request.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
@@ -36,25 +36,25 @@ record JsonStreams(CallChain chain, Bodies bodies) {
                 .thenCompose(
                         body -> lines(method, Source.single(bodies.message(body, method.requests())), request, headers))
                 .exceptionally(
-                        failure -> JsonResponses.failed(RpcFailure.of(failure).status(), headers.trailers()));
+                        failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> lines(
-            Method.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
+            RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
         var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
         return begin(lines, request).handle((begun, failure) -> {
             if (failure != null)
-                return JsonResponses.failedStream(RpcFailure.of(failure).status());
+                return JsonResponses.failedStream(RpcException.of(failure).status());
             if (begun.first().isEmpty()) return JsonResponses.nothing();
             return JsonResponses.ok(Source.from(begun.first()).concat(withError(begun.second())));
         });
     }
 
-    private <Q extends Message> Source<StreamResponse, NotUsed> results(
-            Method.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
+    private <Q extends Message> Source<StreamMessage, NotUsed> results(
+            RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
         try {
             return chain.serve(method, messages, caller);
-        } catch (RpcFailure failure) {
+        } catch (RpcException failure) {
             return Source.failed(failure);
         }
     }
@@ -68,7 +68,7 @@ record JsonStreams(CallChain chain, Bodies bodies) {
 
     private static ByteString error(Throwable failure) {
         return ByteString.fromArrayUnsafe(
-                JsonWriter.error(RpcFailure.of(failure).status()));
+                JsonWriter.error(RpcException.of(failure).status()));
     }
 
     /**
@@ -81,13 +81,13 @@ record JsonStreams(CallChain chain, Bodies bodies) {
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(bodies.materializer());
-        request.getAttribute(Pending.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
+        request.getAttribute(PendingResponse.CLOSED).ifPresent(closed -> closed.thenRun(running.first()::shutdown));
         return running.second();
     }
 
     /** The answers to a web socket, each in a message of its own. */
     <Q extends Message> Source<TextMessage, NotUsed> answers(
-            Method.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
+            RpcMethod.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.requests(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
         return results(method, wanted, caller)
@@ -97,9 +97,9 @@ record JsonStreams(CallChain chain, Bodies bodies) {
                         .build());
     }
 
-    private static TextMessage text(StreamResponse response) {
+    private static TextMessage text(StreamMessage response) {
         // Only watch responses with events come in parts. They are ASCII, so no part ends within a character.
-        return response instanceof StreamResponse.Whole whole
+        return response instanceof StreamMessage.Whole whole
                 ? TextMessage.create(text(JsonLines.INSTANCE.message(whole.message())))
                 : TextMessage.create(response.encode(JsonLines.INSTANCE).map(JsonStreams::text));
     }

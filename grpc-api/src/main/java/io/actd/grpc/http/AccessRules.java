@@ -34,7 +34,7 @@ final class AccessRules {
     /** Says why: the reader may be the operator who configured the list. */
     static HttpResponse misdirected(HttpRequest request) {
         var host = request.getUri().host().address();
-        return Page.plainText(
+        return HttpResponses.plainText(
                 421,
                 "actd does not answer requests for the host name \"" + host + "\".\n"
                         + "It is not in --host-whitelist, which guards against DNS rebinding (CVE-2018-5702).\n");

@@ -1,10 +1,10 @@
 package io.actd.grpc.http;
 
 import com.google.protobuf.ByteString;
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reads;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +17,9 @@ final class HealthReads {
             .setLimit(1)
             .build();
 
-    private final Reads member;
+    private final ReadApi member;
 
-    HealthReads(Reads member) {
+    HealthReads(ReadApi member) {
         this.member = member;
     }
 
@@ -36,7 +36,7 @@ final class HealthReads {
             }
 
             @Override
-            public void refused(Refusal refusal) {
+            public void refused(EtcdError refusal) {
                 error.complete(refusal.text());
             }
         });

@@ -2,7 +2,7 @@ package io.actd.grpc.limit;
 
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.metrics.Limit;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,13 +17,13 @@ public final class OpenCallBudget {
     /** Heap that an open stream takes apart from its messages. */
     public static final long STREAM_BYTES = 12 << 10;
 
-    private final Memory.Share total;
+    private final MemoryBudgets.Share total;
     private final ClientLimits limits;
     // Guarded by this.
     private final Map<Object, Long> bytesByConnection = new HashMap<>();
     private final Set<Object> withKeepAlive = new HashSet<>();
 
-    public OpenCallBudget(Memory.Share total, ClientLimits limits) {
+    public OpenCallBudget(MemoryBudgets.Share total, ClientLimits limits) {
         this.total = total;
         this.limits = limits;
     }

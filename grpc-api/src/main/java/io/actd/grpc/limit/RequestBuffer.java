@@ -1,6 +1,6 @@
 package io.actd.grpc.limit;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import org.apache.pekko.util.ByteString;
 
 /** Collects the chunks of a request, and counts the heap that they take. One thread at a time. */
@@ -8,11 +8,11 @@ public final class RequestBuffer {
     /** The heap that a chunk takes besides its bytes. A client chooses how small its chunks are. */
     private static final int CHUNK_BYTES = 64;
 
-    private final Memory.Reservation memory;
+    private final MemoryBudgets.Reservation memory;
     private ByteString bytes = ByteString.emptyByteString();
     private int chunks;
 
-    public RequestBuffer(Memory.Share memory) {
+    public RequestBuffer(MemoryBudgets.Share memory) {
         this.memory = memory.reserve();
     }
 

@@ -3,7 +3,7 @@ package io.actd.grpc.rpc;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.Metadata;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 
@@ -16,7 +16,7 @@ record GrpcHeaders(Caller caller, String encoding) {
     static final String IDENTITY = "identity";
     static final String GZIP = "gzip";
 
-    /** Throws {@link RpcFailure} for a malformed timeout or an encoding not understood here (spec LM-2). */
+    /** Throws {@link RpcException} for a malformed timeout or an encoding not understood here (spec LM-2). */
     static GrpcHeaders of(HttpRequest request) {
         var headers = request.headers();
         var metadata = new Metadata();
@@ -27,14 +27,14 @@ record GrpcHeaders(Caller caller, String encoding) {
                 case "grpc-encoding" -> encoding = header.value();
                 case "grpc-timeout" -> {
                     if (!metadata.addTimeout(header.value())) {
-                        throw new RpcFailure(GrpcStatus.internal("malformed grpc-timeout: " + header.value()));
+                        throw new RpcException(GrpcStatus.internal("malformed grpc-timeout: " + header.value()));
                     }
                 }
                 default -> metadata.add(header.lowercaseName(), header.value());
             }
         }
         if (!encoding.equals(IDENTITY) && !encoding.equals(GZIP)) {
-            throw new RpcFailure(GrpcStatus.unimplemented(
+            throw new RpcException(GrpcStatus.unimplemented(
                     "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""));
         }
         return new GrpcHeaders(metadata.caller(request), encoding);

@@ -4,11 +4,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.Method;
-import io.actd.grpc.call.NestedMessages;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.NestedMessageCounter;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.call.RpcMethod;
 import io.actd.grpc.call.StreamEncoding;
-import io.actd.grpc.call.StreamResponse;
+import io.actd.grpc.call.StreamMessage;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.grpc.Status;
@@ -53,7 +53,7 @@ final class Marshalling implements StreamEncoding {
 
     Marshalling(Materializer materializer) {
         this.materializer = materializer;
-        var plain = HttpRequest.POST("/").withEntity(Answers.GRPC, ByteString.emptyByteString());
+        var plain = HttpRequest.POST("/").withEntity(GrpcResponses.GRPC, ByteString.emptyByteString());
         var protocol = GrpcMarshalling.negotiated(
                         plain, (in, out) -> CompletableFuture.completedFuture(Pair.create(in, out)))
                 .orElseThrow()
@@ -70,14 +70,14 @@ final class Marshalling implements StreamEncoding {
     }
 
     static Status status(Throwable failure) {
-        var status = RpcFailure.of(failure).status();
+        var status = RpcException.of(failure).status();
         return Status.fromCodeValue(status.code()).withDescription(status.message());
     }
 
-    /** @param frame uncompressed, and checked by {@link Frames} */
+    /** @param frame uncompressed, and checked by {@link FrameValidator} */
     <Q extends Message> Q unmarshal(ByteString frame, Parser<Q> parser) {
         // Unlike the Java API, the Scala API unmarshals a strict entity at once.
-        var entity = (HttpEntity) HttpEntities.create(Answers.GRPC, frame);
+        var entity = (HttpEntity) HttpEntities.create(GrpcResponses.GRPC, frame);
         return org.apache.pekko.grpc.scaladsl.GrpcMarshalling.unmarshal(
                         entity, new RequestSerializer<>(parser), materializer, reader)
                 .value()
@@ -89,16 +89,16 @@ final class Marshalling implements StreamEncoding {
         return likeEtcd(GrpcMarshalling.marshal(response, RESPONSES, writer, materializer.system(), ERRORS));
     }
 
-    HttpResponse marshalStream(Method.Streaming<?> method, Source<StreamResponse, NotUsed> responses) {
-        if (method.inParts()) return Answers.inParts(method.encode(responses, this));
-        var messages = responses.map(response -> ((StreamResponse.Whole) response).message());
+    HttpResponse marshalStream(RpcMethod.Streaming<?> method, Source<StreamMessage, NotUsed> responses) {
+        if (method.inParts()) return GrpcResponses.inParts(method.encode(responses, this));
+        var messages = responses.map(response -> ((StreamMessage.Whole) response).message());
         return likeEtcd(GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
     }
 
     /** etcd sends {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4). */
     static HttpResponse likeEtcd(HttpResponse response) {
         return response.removeHeader("grpc-encoding")
-                .withEntity((ResponseEntity) response.entity().withContentType(Answers.GRPC));
+                .withEntity((ResponseEntity) response.entity().withContentType(GrpcResponses.GRPC));
     }
 
     @Override
@@ -111,7 +111,7 @@ final class Marshalling implements StreamEncoding {
     /** In Protocol Buffers, two encodings in a row are the encoding of the merged messages. */
     @Override
     public ByteString begin(WatchResponse head, int sizeBytes) {
-        return ByteString.fromArrayUnsafe(Frames.withPrefix(sizeBytes, head.toByteArray()));
+        return ByteString.fromArrayUnsafe(FrameValidator.withPrefix(sizeBytes, head.toByteArray()));
     }
 
     @Override
@@ -149,8 +149,8 @@ final class Marshalling implements StreamEncoding {
         public Q deserialize(ByteString data) {
             var bytes = data.toArrayUnsafe();
             try {
-                if (NestedMessages.mayExceed(bytes.length))
-                    NestedMessages.check(
+                if (NestedMessageCounter.mayExceed(bytes.length))
+                    NestedMessageCounter.check(
                             parser.parseFrom(new byte[0]).getDescriptorForType(), CodedInputStream.newInstance(bytes));
                 var in = CodedInputStream.newInstance(bytes);
                 in.setRecursionLimit(RECURSION_LIMIT);
@@ -158,7 +158,7 @@ final class Marshalling implements StreamEncoding {
                 in.checkLastTagWas(0);
                 return message;
             } catch (IOException e) {
-                throw new RpcFailure(GrpcStatus.internal("grpc: error unmarshalling request: " + e.getMessage()));
+                throw new RpcException(GrpcStatus.internal("grpc: error unmarshalling request: " + e.getMessage()));
             }
         }
     }

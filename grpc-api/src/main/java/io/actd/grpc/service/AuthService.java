@@ -5,19 +5,22 @@ import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.auth.LoginConfig;
-import io.actd.grpc.auth.Passwords;
-import io.actd.grpc.auth.SignedTokens;
-import io.actd.grpc.auth.Tokens;
-import io.actd.grpc.call.Call;
-import io.actd.grpc.call.Requires;
-import io.actd.actors.api.Proposals;
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reads;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.grpc.auth.PasswordHasher;
+import io.actd.grpc.auth.TokenProvider;
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.AuthState;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Auth;
 import io.actd.protocol.api.AuthDisableRequest;
 import io.actd.protocol.api.AuthDisableResponse;
@@ -57,9 +60,6 @@ import io.actd.protocol.api.InternalAuthenticateRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.auth.Permission;
-import io.actd.persistence.state.AuthChecks;
-import io.actd.persistence.state.AuthState;
-import io.actd.persistence.state.Command;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -89,20 +89,21 @@ public final class AuthService implements Auth {
     private static final int NEW_CLUSTER_LOOKS = 100;
     private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
-    private final Reads member;
-    private final Proposals proposals;
+    private final ReadApi member;
+    private final ProposalApi proposals;
     private final Proposer proposer;
-    private final Access access;
-    private final Passwords passwords;
-    private final Tokens tokens;
+    private final AccessControl access;
+    private final PasswordHasher passwords;
+    private final TokenProvider tokens;
     private final SecureRandom random = new SecureRandom();
 
-    public AuthService(Reads member, Proposals proposals, Proposer proposer, Access access, LoginConfig config) {
+    public AuthService(
+            ReadApi member, ProposalApi proposals, Proposer proposer, AccessControl access, AuthConfig config) {
         this.member = member;
         this.proposals = proposals;
         this.proposer = proposer;
         this.access = access;
-        this.passwords = new Passwords(config.bcryptCost());
+        this.passwords = new PasswordHasher(config.bcryptCost());
         this.tokens = config.tokens();
     }
 
@@ -165,7 +166,7 @@ public final class AuthService implements Auth {
     @Override
     @Requires(ANYBODY)
     public CompletionStage<AuthenticateResponse> authenticate(AuthenticateRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         login(request, call, 1);
         return call.response();
     }
@@ -202,14 +203,15 @@ public final class AuthService implements Auth {
 
     /** Sends a request through the log. */
     private <R extends Message> CompletionStage<R> change(Consumer<InternalRaftRequest.Builder> command) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         propose(call, command);
         return call.response();
     }
 
     /** Reads the applied state, linearizably. */
-    private <R extends Message> CompletionStage<R> read(Access.Check check, Function<AuthState, Outcome> response) {
-        var call = Call.current();
+    private <R extends Message> CompletionStage<R> read(
+            AccessControl.Check check, Function<AuthState, Outcome> response) {
+        var call = UnaryCall.current();
         logged(new StateRead(
                 call,
                 () -> access.read(
@@ -219,7 +221,7 @@ public final class AuthService implements Auth {
         return call.response();
     }
 
-    private void propose(Call call, Consumer<InternalRaftRequest.Builder> command) {
+    private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command) {
         propose(call, command, NEW_CLUSTER_LOOKS);
     }
 
@@ -227,10 +229,10 @@ public final class AuthService implements Auth {
      * Proposes a change. A new cluster needs a moment to find out whether all its members know users, so this looks again for a
      * while.
      */
-    private void propose(Call call, Consumer<InternalRaftRequest.Builder> command, int looks) {
+    private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command, int looks) {
         var members = member.state().members();
         if (!members.allows(Feature.USERS)) {
-            if (members.version() != null || looks == 0) call.refuse(Refusal.NOT_CAPABLE);
+            if (members.version() != null || looks == 0) call.refuse(EtcdError.NOT_CAPABLE);
             else NEXT_LOOK.execute(() -> propose(call, command, looks - 1));
             return;
         }
@@ -243,7 +245,7 @@ public final class AuthService implements Auth {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserAddResponse> userAdd(AuthUserAddRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var hashed = request.toBuilder().clearPassword();
         if (request.getOptions().getNoPassword()) propose(call, command -> command.setAuthUserAdd(hashed));
         else
@@ -258,7 +260,7 @@ public final class AuthService implements Auth {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserChangePasswordResponse> userChangePassword(AuthUserChangePasswordRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var hashed = request.toBuilder().clearPassword();
         if (request.getPassword().isEmpty()) propose(call, command -> command.setAuthUserChangePassword(hashed));
         else
@@ -271,13 +273,13 @@ public final class AuthService implements Auth {
     }
 
     private void logged(ReadTask read) {
-        member.linearizableRead(new LoggedRead(member, read));
+        member.linearizableRead(new ReplicatedRead(member, read));
     }
 
-    private void hash(String password, Call call, Consumer<String> then) {
-        logged(new FreshRead(member, call, () -> {
+    private void hash(String password, UnaryCall call, Consumer<String> then) {
+        logged(new LinearizableRead(member, call, () -> {
             if (access.refuses(call, AuthChecks::root)) return;
-            if (Passwords.isTooLong(password)) call.refuse(Refusal.PASSWORD_TOO_LONG);
+            if (PasswordHasher.isTooLong(password)) call.refuse(EtcdError.PASSWORD_TOO_LONG);
             else
                 passwords.run(
                         call,
@@ -287,20 +289,20 @@ public final class AuthService implements Auth {
     }
 
     /** Spec A-22. */
-    private void login(AuthenticateRequest request, Call call, int attempt) {
-        member.linearizableRead(new FreshRead(member, call, () -> {
+    private void login(AuthenticateRequest request, UnaryCall call, int attempt) {
+        member.linearizableRead(new LinearizableRead(member, call, () -> {
             var auth = member.state().auth();
             var user = auth.user(request.getName());
-            if (!auth.enabled()) call.refuse(Refusal.AUTH_NOT_ENABLED);
-            else if (user == null) call.refuse(Refusal.AUTH_FAILED);
-            else if (user.getOptions().getNoPassword()) call.refuse(Refusal.NO_PASSWORD_USER);
+            if (!auth.enabled()) call.refuse(EtcdError.AUTH_NOT_ENABLED);
+            else if (user == null) call.refuse(EtcdError.AUTH_FAILED);
+            else if (user.getOptions().getNoPassword()) call.refuse(EtcdError.NO_PASSWORD_USER);
             else {
                 passwords.run(call, () -> {
-                    if (Passwords.matches(
+                    if (PasswordHasher.matches(
                             request.getPassword(), user.getPassword().toStringUtf8())) {
                         welcome(request, auth.revision(), call, attempt);
                     } else {
-                        call.refuse(Refusal.AUTH_FAILED);
+                        call.refuse(EtcdError.AUTH_FAILED);
                     }
                 });
             }
@@ -308,16 +310,16 @@ public final class AuthService implements Auth {
     }
 
     /** Gives out a token. The password was checked at that auth revision; if users have changed since, the login begins anew. */
-    private void welcome(AuthenticateRequest request, long authRevision, Call call, int attempt) {
+    private void welcome(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
         switch (tokens) {
-            case Tokens.Simple simple -> remember(request, authRevision, call, attempt);
-            case SignedTokens signed -> {
+            case TokenProvider.Simple simple -> remember(request, authRevision, call, attempt);
+            case JwtTokenProvider signed -> {
                 boolean changed = member.state().auth().revision() != authRevision;
                 if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
                 else if (signed.canIssue()) call.ok(token(signed.issue(request.getName(), authRevision)));
-                else call.refuse(Refusal.VERIFY_ONLY_KEY);
+                else call.refuse(EtcdError.VERIFY_ONLY_KEY);
             }
-            case Tokens.None none -> call.refuse(Refusal.AUTH_FAILED);
+            case TokenProvider.None none -> call.refuse(EtcdError.AUTH_FAILED);
         }
     }
 
@@ -329,7 +331,7 @@ public final class AuthService implements Auth {
     }
 
     /** A simple token goes through the log, because all members must know it. */
-    private void remember(AuthenticateRequest request, long authRevision, Call call, int attempt) {
+    private void remember(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
         var command = proposer.command();
         command.getHeaderBuilder().setAuthRevision(authRevision);
         command.setAuthenticate(InternalAuthenticateRequest.newBuilder()
@@ -337,7 +339,8 @@ public final class AuthService implements Auth {
                 .setSimpleToken(letters()));
         proposals.propose(Command.of(command.build()), outcome -> {
             boolean changed = outcome instanceof Outcome.Refused refused
-                    && (refused.refusal() == Refusal.AUTH_OLD_REVISION || refused.refusal() == Refusal.LEADER_CHANGED);
+                    && (refused.refusal() == EtcdError.AUTH_OLD_REVISION
+                            || refused.refusal() == EtcdError.LEADER_CHANGED);
             if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
             else call.done(outcome);
         });
@@ -359,7 +362,7 @@ public final class AuthService implements Auth {
 
     private Outcome user(AuthUserGetRequest request, AuthState auth) {
         var user = auth.user(request.getName());
-        if (user == null) return Outcome.refused(Refusal.USER_NOT_FOUND);
+        if (user == null) return Outcome.refused(EtcdError.USER_NOT_FOUND);
         return Outcome.ok(AuthUserGetResponse.newBuilder()
                 .setHeader(header())
                 .addAllRoles(user.getRolesList())
@@ -375,7 +378,7 @@ public final class AuthService implements Auth {
 
     private Outcome role(AuthRoleGetRequest request, AuthState auth) {
         var role = auth.role(request.getRole());
-        if (role == null) return Outcome.refused(Refusal.ROLE_NOT_FOUND);
+        if (role == null) return Outcome.refused(EtcdError.ROLE_NOT_FOUND);
         var permissions = request.getRole().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.getKeyPermissionList();
         return Outcome.ok(AuthRoleGetResponse.newBuilder()
                 .setHeader(header())

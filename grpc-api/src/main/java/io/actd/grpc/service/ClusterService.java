@@ -4,16 +4,18 @@ import static io.actd.grpc.call.Permission.CHECKED_LATER;
 import static io.actd.grpc.call.Permission.ROOT;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
-import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcFailure;
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.api.Membership;
-import io.actd.actors.api.Reads;
-import io.actd.actors.api.Reply;
+import io.actd.actors.api.MembershipApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.Requires;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Cluster;
 import io.actd.protocol.api.Member;
 import io.actd.protocol.api.MemberAddRequest;
@@ -26,8 +28,6 @@ import io.actd.protocol.api.MemberRemoveRequest;
 import io.actd.protocol.api.MemberRemoveResponse;
 import io.actd.protocol.api.MemberUpdateRequest;
 import io.actd.protocol.api.MemberUpdateResponse;
-import io.actd.persistence.state.AuthChecks;
-import io.actd.persistence.state.MemberIds;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -38,13 +38,13 @@ import java.util.function.Function;
  * (M-1), under revision 0 (M-12).
  */
 public final class ClusterService implements Cluster {
-    private final Reads member;
-    private final Membership membership;
-    private final Access access;
+    private final ReadApi member;
+    private final MembershipApi membership;
+    private final AccessControl access;
     private final InstantSource clock;
 
     /** @param clock the time of day enters the ids of added members (spec OP-38) */
-    public ClusterService(Reads member, Membership membership, Access access, InstantSource clock) {
+    public ClusterService(ReadApi member, MembershipApi membership, AccessControl access, InstantSource clock) {
         this.member = member;
         this.membership = membership;
         this.access = access;
@@ -54,10 +54,10 @@ public final class ClusterService implements Cluster {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<MemberAddResponse> memberAdd(MemberAddRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var urls = PeerUrls.normal(request.getPeerURLsList());
         if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
-            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
+            throw new RpcException(EtcdError.BAD_MEMBER_URLS);
         }
         if (access.refuses(call, AuthChecks::root)) return call.response();
         var added = Member.newBuilder()
@@ -76,7 +76,7 @@ public final class ClusterService implements Cluster {
     @Override
     @Requires(ROOT)
     public CompletionStage<MemberRemoveResponse> memberRemove(MemberRemoveRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         membership.changeMembers(
                 new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
                         .setHeader(member.header(0))
@@ -89,9 +89,9 @@ public final class ClusterService implements Cluster {
     @Override
     @Requires(ROOT)
     public CompletionStage<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (PeerUrls.areTooLong(request.getPeerURLsList())) {
-            throw new RpcFailure(Refusal.BAD_MEMBER_URLS);
+            throw new RpcException(EtcdError.BAD_MEMBER_URLS);
         }
         membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
@@ -105,7 +105,7 @@ public final class ClusterService implements Cluster {
     @Override
     @Requires(ROOT)
     public CompletionStage<MemberPromoteResponse> memberPromote(MemberPromoteRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         membership.changeMembers(
                 new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))
@@ -118,7 +118,7 @@ public final class ClusterService implements Cluster {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<MemberListResponse> memberList(MemberListRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var read = new StateRead(
                 call,
                 () -> access.read(
@@ -134,7 +134,7 @@ public final class ClusterService implements Cluster {
     }
 
     /** Answers with the members after the change, whether it was applied here or at the leader. */
-    private static Reply then(Call call, Function<List<Member>, Message> answer) {
+    private static ResponseCallback then(UnaryCall call, Function<List<Member>, Message> answer) {
         return outcome -> {
             switch (outcome) {
                 case Outcome.Ok ok -> call.ok(answer.apply(((MemberListResponse) ok.response()).getMembersList()));

@@ -4,7 +4,7 @@ import static io.actd.grpc.call.Permission.ANYBODY;
 
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.protocol.health.Health;
 import io.actd.protocol.health.HealthCheckRequest;
 import io.actd.protocol.health.HealthCheckResponse;
@@ -30,7 +30,7 @@ public final class HealthService implements Health {
     @Requires(ANYBODY)
     public CompletionStage<HealthCheckResponse> check(HealthCheckRequest request) {
         if (!request.getService().isEmpty())
-            throw new RpcFailure(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
+            throw new RpcException(new GrpcStatus(GrpcStatus.NOT_FOUND, "unknown service"));
         return CompletableFuture.completedFuture(status());
     }
 

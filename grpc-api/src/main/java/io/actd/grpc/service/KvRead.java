@@ -1,32 +1,33 @@
 package io.actd.grpc.service;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
-import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reads;
-import io.actd.persistence.environment.Memory;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.ResponseReader;
+import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.persistence.state.AuthChecks;
-import io.actd.persistence.state.ResponseReader;
-import io.actd.persistence.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A Range or a read-only Txn (spec TX-17) that is ready to run. A small one is answered on the thread that releases it. A long one
  * is read on threads that may block, while its response is sent.
  */
-record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics metrics) implements ReadTask {
+record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call, ApiMetrics metrics)
+        implements ReadTask {
     /** The two kinds of request. */
     sealed interface Query {
         @Nullable
-        Refusal permitted(AuthChecks checks);
+        EtcdError permitted(AuthChecks checks);
 
         boolean isLong(StateMachine state);
 
@@ -39,12 +40,12 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
 
         Outcome read(StateMachine state);
 
-        ResponseReader open(StateMachine state, Memory.Share memory);
+        ResponseReader open(StateMachine state, MemoryBudgets.Share memory);
     }
 
     record Range(RangeRequest request) implements Query {
         @Override
-        public @Nullable Refusal permitted(AuthChecks checks) {
+        public @Nullable EtcdError permitted(AuthChecks checks) {
             return checks.read(request);
         }
 
@@ -69,14 +70,14 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         }
 
         @Override
-        public ResponseReader open(StateMachine state, Memory.Share memory) {
+        public ResponseReader open(StateMachine state, MemoryBudgets.Share memory) {
             return state.openRange(request, memory);
         }
     }
 
     record Txn(TxnRequest request) implements Query {
         @Override
-        public @Nullable Refusal permitted(AuthChecks checks) {
+        public @Nullable EtcdError permitted(AuthChecks checks) {
             return checks.read(request);
         }
 
@@ -96,7 +97,7 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         }
 
         @Override
-        public ResponseReader open(StateMachine state, Memory.Share memory) {
+        public ResponseReader open(StateMachine state, MemoryBudgets.Share memory) {
             return state.openTxn(request, memory);
         }
     }
@@ -122,7 +123,8 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
         long begun = System.nanoTime();
         boolean opened = false;
         try {
-            var reader = query.open(member.state(), call.caller().memory(Memory.Holder.REPLIES, member.memory()));
+            var reader =
+                    query.open(member.state(), call.caller().memory(MemoryBudgets.Budget.REPLIES, member.memory()));
             opened = true;
             return reader;
         } finally {
@@ -131,7 +133,7 @@ record KvRead(Reads member, Access access, Query query, Call call, ApiMetrics me
     }
 
     @Override
-    public void refused(Refusal refusal) {
+    public void refused(EtcdError refusal) {
         call.refuse(refusal);
     }
 }

@@ -3,17 +3,18 @@ package io.actd.grpc.service;
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
 import com.google.protobuf.Message;
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.grpc.stream.RangeStreams;
-import io.actd.actors.api.Reads;
+import io.actd.persistence.state.RequestChecks;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -27,7 +28,6 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RangeStreamResponse;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.persistence.state.RequestChecks;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.NotUsed;
@@ -35,9 +35,9 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code etcdserverpb.KV}. Checks in the order of spec O-1. */
 public final class KvService implements KV {
-    private final Reads member;
+    private final ReadApi member;
     private final Proposer proposer;
-    private final Access access;
+    private final AccessControl access;
     private final ApiMetrics metrics;
     private final int maxTxnOps;
     private final boolean learnerReads;
@@ -46,7 +46,12 @@ public final class KvService implements KV {
 
     /** @param encoding where the key-values of write responses are read and encoded, so that the applier need not */
     public KvService(
-            Reads member, Proposer proposer, Access access, ApiConfig config, ApiMetrics metrics, Executor encoding) {
+            ReadApi member,
+            Proposer proposer,
+            AccessControl access,
+            ApiConfig config,
+            ApiMetrics metrics,
+            Executor encoding) {
         this.metrics = metrics;
         this.member = member;
         this.proposer = proposer;
@@ -61,9 +66,9 @@ public final class KvService implements KV {
     @Requires(value = CHECKED_LATER, voter = false)
     public CompletionStage<RangeResponse> range(RangeRequest request) {
         if (!request.getSerializable() && !learnerReads && member.isLearner())
-            throw new RpcFailure(Refusal.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
-        RpcFailure.check(RequestChecks.check(request));
-        var call = Call.current();
+            throw new RpcException(EtcdError.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
+        RpcException.check(RequestChecks.check(request));
+        var call = UnaryCall.current();
         var read = new KvRead(member, access, new KvRead.Range(request), call, metrics);
         if (request.getSerializable() && !access.isFromElsewhere(call.caller())) read.run(); // spec RG-2
         else member.linearizableRead(read); // spec RG-1
@@ -79,35 +84,35 @@ public final class KvService implements KV {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<PutResponse> put(PutRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var command = proposer.command(call.caller()).setPut(request).build();
         if (proposer.refusedForSpace(command, call)) return call.response();
-        RpcFailure.check(RequestChecks.check(request));
+        RpcException.check(RequestChecks.check(request));
         return propose(command, call);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-        RpcFailure.check(RequestChecks.check(request));
-        var call = Call.current();
+        RpcException.check(RequestChecks.check(request));
+        var call = UnaryCall.current();
         return propose(proposer.command(call.caller()).setDeleteRange(request).build(), call);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<TxnResponse> txn(TxnRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (RequestChecks.isReadOnly(request)) return readOnlyTxn(request, call);
         var command = proposer.command(call.caller()).setTxn(request).build();
         if (proposer.refusedForSpace(command, call)) return call.response();
-        RpcFailure.check(RequestChecks.check(request, maxTxnOps));
+        RpcException.check(RequestChecks.check(request, maxTxnOps));
         return propose(command, call);
     }
 
     /** Spec TX-17, TX-18. */
-    private CompletionStage<TxnResponse> readOnlyTxn(TxnRequest request, Call call) {
-        RpcFailure.check(RequestChecks.check(request, maxTxnOps));
+    private CompletionStage<TxnResponse> readOnlyTxn(TxnRequest request, UnaryCall call) {
+        RpcException.check(RequestChecks.check(request, maxTxnOps));
         var read = new KvRead(member, access, new KvRead.Txn(request), call, metrics);
         if (RequestChecks.isSerializable(request)) read.run();
         else member.linearizableRead(read);
@@ -117,7 +122,7 @@ public final class KvService implements KV {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var command = proposer.command(call.caller()).setCompaction(request).build();
         if (request.getPhysical()) proposer.propose(command, call, outcome -> afterRemoval(outcome, call));
         else proposer.propose(command, call);
@@ -125,17 +130,17 @@ public final class KvService implements KV {
     }
 
     /** Spec C-3: this also holds for the refusal COMPACTED, which then waits for the compactions queued before. */
-    private void afterRemoval(Outcome outcome, Call call) {
+    private void afterRemoval(Outcome outcome, UnaryCall call) {
         boolean waits =
                 switch (outcome) {
                     case Outcome.Ok ok -> true;
-                    case Outcome.Refused refused -> refused.refusal() == Refusal.COMPACTED;
+                    case Outcome.Refused refused -> refused.refusal() == EtcdError.COMPACTED;
                 };
         if (waits) member.afterCompaction(() -> call.done(outcome));
         else call.done(outcome);
     }
 
-    private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, Call call) {
+    private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, UnaryCall call) {
         proposer.propose(command, call, call.writeReply(member, encoding));
         return call.response();
     }

@@ -2,13 +2,14 @@ package io.actd.grpc.service;
 
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
+import io.actd.actors.api.LeaseApi;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.limit.OpenCallBudget;
-import io.actd.grpc.stream.KeepAlives;
-import io.actd.actors.api.Leases;
+import io.actd.grpc.stream.KeepAliveStreams;
+import io.actd.persistence.state.AuthChecks;
 import io.actd.protocol.api.Lease;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
@@ -20,29 +21,28 @@ import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.LeaseTimeToLiveRequest;
 import io.actd.protocol.api.LeaseTimeToLiveResponse;
-import io.actd.persistence.state.AuthChecks;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code etcdserverpb.Lease}. */
 public final class LeaseService implements Lease {
-    private final Leases leases;
+    private final LeaseApi leases;
     private final Proposer proposer;
-    private final Access access;
-    private final KeepAlives keepAlives;
+    private final AccessControl access;
+    private final KeepAliveStreams keepAlives;
 
-    public LeaseService(Leases leases, Proposer proposer, Access access, OpenCallBudget budget) {
+    public LeaseService(LeaseApi leases, Proposer proposer, AccessControl access, OpenCallBudget budget) {
         this.leases = leases;
         this.proposer = proposer;
         this.access = access;
-        this.keepAlives = new KeepAlives(leases, access, budget);
+        this.keepAlives = new KeepAliveStreams(leases, access, budget);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         var command = proposer.leaseGrant(request);
         if (!proposer.refusedForSpace(command, call)) proposer.propose(command, call);
         return call.response();
@@ -51,7 +51,7 @@ public final class LeaseService implements Lease {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         proposer.propose(proposer.command().setLeaseRevoke(request).build(), call);
         return call.response();
     }
@@ -65,7 +65,7 @@ public final class LeaseService implements Lease {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (access.refuses(call, checks -> request.getKeys() ? checks.readAll(request.getID()) : checks.user()))
             return call.response();
         leases.timeToLive(request.getID(), request.getKeys(), call);
@@ -75,7 +75,7 @@ public final class LeaseService implements Lease {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (!access.refuses(call, AuthChecks::readAllLeases)) leases.leases(call);
         return call.response();
     }

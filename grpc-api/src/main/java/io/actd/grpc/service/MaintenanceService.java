@@ -4,19 +4,20 @@ import static io.actd.grpc.call.Permission.CHECKED_LATER;
 import static io.actd.grpc.call.Permission.ROOT;
 import static io.actd.grpc.call.Permission.USER;
 
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
+import io.actd.actors.api.MembershipApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Requires;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.call.StreamCall;
+import io.actd.grpc.call.UnaryCall;
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.metrics.ApiMetrics;
-import io.actd.grpc.stream.Snapshots;
-import io.actd.actors.api.Membership;
-import io.actd.actors.api.Reads;
-import io.actd.persistence.environment.Memory;
+import io.actd.grpc.stream.SnapshotStreams;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
@@ -38,7 +39,6 @@ import io.actd.protocol.api.SnapshotResponse;
 import io.actd.protocol.api.StatusRequest;
 import io.actd.protocol.api.StatusResponse;
 import io.actd.protocol.membership.DowngradeInfoSetRequest;
-import io.actd.persistence.state.AuthChecks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,19 +58,19 @@ public final class MaintenanceService implements Maintenance {
 
     private static final Logger log = LoggerFactory.getLogger(MaintenanceService.class);
 
-    private final Reads member;
-    private final Membership membership;
+    private final ReadApi member;
+    private final MembershipApi membership;
     private final ApiConfig config;
     private final Proposer proposer;
-    private final Access access;
+    private final AccessControl access;
     private final ApiMetrics metrics;
     private final AtomicBoolean defragmenting = new AtomicBoolean();
 
     public MaintenanceService(
-            Reads member,
-            Membership membership,
+            ReadApi member,
+            MembershipApi membership,
             Proposer proposer,
-            Access access,
+            AccessControl access,
             ApiConfig config,
             ApiMetrics metrics) {
         this.metrics = metrics;
@@ -101,8 +101,8 @@ public final class MaintenanceService implements Maintenance {
                 .setIsLearner(member.isLearner())
                 .setStorageVersion(storageVersion == null ? "" : storageVersion)
                 .setDowngradeInfo(state.members().downgradeInfo());
-        if (!raft.hasLeader()) response.addErrors(Refusal.NO_LEADER.text());
-        if (state.isCorrupt()) response.addErrors(Refusal.STORE_CORRUPT.text());
+        if (!raft.hasLeader()) response.addErrors(EtcdError.NO_LEADER.text());
+        if (state.isCorrupt()) response.addErrors(EtcdError.STORE_CORRUPT.text());
         for (var alarm : state.alarms().active(AlarmType.NONE)) response.addErrors(text(alarm));
         return CompletableFuture.completedFuture(response.build());
     }
@@ -116,10 +116,10 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         switch (request.getAction()) {
             case GET ->
-                member.linearizableRead(new LoggedRead(
+                member.linearizableRead(new ReplicatedRead(
                         member,
                         new StateRead(
                                 call,
@@ -128,7 +128,7 @@ public final class MaintenanceService implements Maintenance {
             case ACTIVATE, DEACTIVATE ->
                 proposer.propose(proposer.command().setAlarm(request).build(), call);
             case UNRECOGNIZED -> {
-                if (!access.refuses(call, AuthChecks::root)) call.refuse(Refusal.INVALID_ALARM_ACTION); // spec MT-4
+                if (!access.refuses(call, AuthChecks::root)) call.refuse(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
         return call.response();
@@ -144,7 +144,7 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(ROOT)
     public CompletionStage<HashResponse> hash(HashRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hash(), (success, nanos) -> metrics.hashed(false, nanos)));
@@ -154,7 +154,7 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(ROOT)
     public CompletionStage<HashKVResponse> hashKV(HashKVRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         member.blockingExecutor()
                 .execute(new StateRead(
                         call, () -> member.state().hashKv(request), (success, nanos) -> metrics.hashed(true, nanos)));
@@ -165,16 +165,16 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(ROOT)
     public CompletionStage<DefragmentResponse> defragment(DefragmentRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (!defragmenting.compareAndSet(false, true)) {
-            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+            throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
         // A compaction under way still removes rows.
         member.afterCompaction(() -> member.blockingExecutor().execute(() -> reclaimSpace(call)));
         return call.response();
     }
 
-    private void reclaimSpace(Call call) {
+    private void reclaimSpace(UnaryCall call) {
         try {
             long before = member.state().dbSizeBytes();
             // Pauses for half of the time, because writes need the same disk.
@@ -194,24 +194,24 @@ public final class MaintenanceService implements Maintenance {
     @Requires(value = CHECKED_LATER, voter = false)
     public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
         var caller = StreamCall.current().caller();
-        RpcFailure.check(access.refusal(caller, AuthChecks::root));
-        return Snapshots.of(member, caller.memory(Memory.Holder.REPLIES, member.memory()));
+        RpcException.check(access.refusal(caller, AuthChecks::root));
+        return SnapshotStreams.of(member, caller.memory(MemoryBudgets.Budget.REPLIES, member.memory()));
     }
 
     /** Spec MT-16. */
     @Override
     @Requires(ROOT)
     public CompletionStage<DowngradeResponse> downgrade(DowngradeRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         switch (request.getAction()) {
             case VALIDATE ->
-                member.linearizableRead(new FreshRead(member, call, () -> {
+                member.linearizableRead(new LinearizableRead(member, call, () -> {
                     var refusal = refusal(request.getVersion());
                     if (refusal == null) downgradeAnswered(call);
                     else call.refuse(refusal);
                 }));
             case ENABLE ->
-                member.linearizableRead(new FreshRead(member, call, () -> {
+                member.linearizableRead(new LinearizableRead(member, call, () -> {
                     var refusal = refusal(request.getVersion());
                     if (refusal == null)
                         setDowngrade(
@@ -219,22 +219,23 @@ public final class MaintenanceService implements Maintenance {
                     else call.refuse(refusal);
                 }));
             case CANCEL -> setDowngrade(false, "", call);
-            case UNRECOGNIZED -> call.refuse(Refusal.UNKNOWN_METHOD);
+            case UNRECOGNIZED -> call.refuse(EtcdError.UNKNOWN_METHOD);
         }
         return call.response();
     }
 
-    private @Nullable Refusal refusal(String target) {
-        if (!VERSION.matcher(target).matches()) return Refusal.DOWNGRADE_FORMAT;
+    private @Nullable EtcdError refusal(String target) {
+        if (!VERSION.matcher(target).matches()) return EtcdError.DOWNGRADE_FORMAT;
         var members = member.state().members();
         var cluster = members.version();
-        if (cluster == null) return Refusal.CLUSTER_VERSION_UNKNOWN;
+        if (cluster == null) return EtcdError.CLUSTER_VERSION_UNKNOWN;
         var wanted = ServerVersion.parse(target);
-        if (wanted.major() != cluster.major() || wanted.minor() != cluster.minor() - 1) return Refusal.DOWNGRADE_TARGET;
-        return members.downgradeInfo().getEnabled() ? Refusal.DOWNGRADE_IN_PROGRESS : null;
+        if (wanted.major() != cluster.major() || wanted.minor() != cluster.minor() - 1)
+            return EtcdError.DOWNGRADE_TARGET;
+        return members.downgradeInfo().getEnabled() ? EtcdError.DOWNGRADE_IN_PROGRESS : null;
     }
 
-    private void setDowngrade(boolean enabled, String version, Call call) {
+    private void setDowngrade(boolean enabled, String version, UnaryCall call) {
         var info = DowngradeInfoSetRequest.newBuilder().setEnabled(enabled).setVer(version);
         proposer.propose(proposer.command().setDowngradeInfoSet(info).build(), call.caller(), outcome -> {
             if (outcome instanceof Outcome.Refused) call.done(outcome);
@@ -242,7 +243,7 @@ public final class MaintenanceService implements Maintenance {
         });
     }
 
-    private void downgradeAnswered(Call call) {
+    private void downgradeAnswered(UnaryCall call) {
         var version = member.state().members().version();
         call.ok(DowngradeResponse.newBuilder()
                 .setHeader(member.header(member.state().store().revision()))
@@ -254,9 +255,9 @@ public final class MaintenanceService implements Maintenance {
     @Override
     @Requires(ROOT)
     public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
-        var call = Call.current();
+        var call = UnaryCall.current();
         if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
-        else call.refuse(Refusal.NOT_LEADER);
+        else call.refuse(EtcdError.NOT_LEADER);
         return call.response();
     }
 }

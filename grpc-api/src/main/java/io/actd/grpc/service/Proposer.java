@@ -1,33 +1,33 @@
 package io.actd.grpc.service;
 
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Call;
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.NoSpaceAlarm;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
-import io.actd.actors.api.Proposals;
-import io.actd.actors.api.Reads;
-import io.actd.actors.api.Reply;
-import io.actd.actors.member.SpaceAlarm;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.HeapCost;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.AlarmType;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.RequestHeader;
-import io.actd.persistence.state.Command;
-import io.actd.persistence.state.HeapCost;
-import io.actd.persistence.state.Identity;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Turns requests into replicated commands: id, quota, size, proposal. */
 public final class Proposer {
-    private final Reads member;
-    private final Proposals proposals;
-    private final Access access;
+    private final ReadApi member;
+    private final ProposalApi proposals;
+    private final AccessControl access;
     private final int maxRequestBytes;
     private final StateLimits limits;
     private final AtomicBoolean raisingAlarm = new AtomicBoolean();
 
-    public Proposer(Reads member, Proposals proposals, Access access, int maxRequestBytes) {
+    public Proposer(ReadApi member, ProposalApi proposals, AccessControl access, int maxRequestBytes) {
         this.member = member;
         this.proposals = proposals;
         this.access = access;
@@ -37,20 +37,20 @@ public final class Proposer {
 
     /** A command with a fresh id and nothing else yet (spec FM-41). */
     public InternalRaftRequest.Builder command() {
-        return command(Identity.NOBODY);
+        return command(AuthInfo.NOBODY);
     }
 
     /** As above. If the caller is known at once, the command names it, and {@link #propose} need not copy the command. */
     InternalRaftRequest.Builder command(Caller caller) {
         var who = access.who(caller);
-        return command(who == null ? Identity.NOBODY : who);
+        return command(who == null ? AuthInfo.NOBODY : who);
     }
 
-    private InternalRaftRequest.Builder command(Identity who) {
+    private InternalRaftRequest.Builder command(AuthInfo who) {
         return InternalRaftRequest.newBuilder().setHeader(headerFor(who).setID(proposals.nextRequestId()));
     }
 
-    private static RequestHeader.Builder headerFor(Identity who) {
+    private static RequestHeader.Builder headerFor(AuthInfo who) {
         return RequestHeader.newBuilder().setUsername(who.user()).setAuthRevision(who.authRevision());
     }
 
@@ -73,7 +73,7 @@ public final class Proposer {
      * (spec MT-7), and would take what space is left for the logs. A member that lags still refuses until it has applied the end
      * of the alarm.
      */
-    public void propose(InternalRaftRequest request, Caller caller, Reply reply) {
+    public void propose(InternalRaftRequest request, Caller caller, ResponseCallback reply) {
         if (!member.state().auth().enabled() || request.getHeader().getAuthRevision() != 0) {
             propose(request, reply);
             return;
@@ -85,24 +85,24 @@ public final class Proposer {
     }
 
     /** As above; the call itself is answered. */
-    void propose(InternalRaftRequest request, Call call) {
+    void propose(InternalRaftRequest request, UnaryCall call) {
         propose(request, call, call);
     }
 
     /** As above, for that call. */
-    void propose(InternalRaftRequest request, Call call, Reply reply) {
+    void propose(InternalRaftRequest request, UnaryCall call, ResponseCallback reply) {
         call.proposed(request.getHeader().getID());
         propose(request, call.caller(), reply);
     }
 
-    private void propose(InternalRaftRequest request, Reply reply) {
+    private void propose(InternalRaftRequest request, ResponseCallback reply) {
         var command = Command.of(request);
-        if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(Refusal.REQUEST_TOO_LARGE));
-        else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(Refusal.NO_SPACE));
+        if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(EtcdError.REQUEST_TOO_LARGE));
+        else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(EtcdError.NO_SPACE));
         else propose(command, HeapCost.of(request), reply);
     }
 
-    private void propose(Command command, HeapCost cost, Reply reply) {
+    private void propose(Command command, HeapCost cost, ResponseCallback reply) {
         if (cost.bytes() == 0) {
             proposals.propose(command, reply);
             return;
@@ -119,16 +119,16 @@ public final class Proposer {
      * True if there is no space for the request, in the quota or on the heap. {@code reply} then gets the refusal after the member
      * has raised its NOSPACE alarm, so that a client that reads the refusal finds the alarm, too (spec MT-6).
      */
-    public boolean refusedForSpace(InternalRaftRequest request, Reply reply) {
+    public boolean refusedForSpace(InternalRaftRequest request, ResponseCallback reply) {
         boolean heapFull = !limits.fits(HeapCost.of(request));
-        var refusal = heapFull ? Refusal.NO_SPACE : member.state().spaceRefusal(request);
+        var refusal = heapFull ? EtcdError.NO_SPACE : member.state().spaceRefusal(request);
         if (refusal == null) return false;
         var outcome = Outcome.refused(refusal);
         boolean alarmMissing =
-                refusal == Refusal.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
+                refusal == EtcdError.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
         if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
-            if (heapFull) SpaceAlarm.logHeapFull(member);
-            proposals.propose(SpaceAlarm.of(member, proposals), raised -> {
+            if (heapFull) NoSpaceAlarm.logHeapFull(member);
+            proposals.propose(NoSpaceAlarm.of(member, proposals), raised -> {
                 raisingAlarm.set(false);
                 reply.done(outcome);
             });

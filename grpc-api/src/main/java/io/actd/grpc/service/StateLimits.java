@@ -1,9 +1,9 @@
 package io.actd.grpc.service;
 
-import io.actd.actors.api.Reads;
-import io.actd.persistence.environment.Memory.Holder;
-import io.actd.protocol.Refusal;
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.state.HeapCost;
+import io.actd.protocol.EtcdError;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * an entry may not depend on a member's heap. Thread-safe.
  */
 final class StateLimits {
-    private final Reads member;
+    private final ReadApi member;
     private final AtomicLong pendingStateBytes = new AtomicLong();
     private final AtomicLong pendingAuthBytes = new AtomicLong();
 
-    StateLimits(Reads member) {
+    StateLimits(ReadApi member) {
         this.member = member;
     }
 
@@ -27,14 +27,14 @@ final class StateLimits {
 
     /** Reserves room for a proposal until {@link #release}. Returns the error if there is none, else null. */
     @Nullable
-    Refusal reserve(HeapCost cost) {
-        if (!fits(cost)) return cost.holder() == Holder.STATE ? Refusal.NO_SPACE : Refusal.AUTH_STORE_FULL;
+    EtcdError reserve(HeapCost cost) {
+        if (!fits(cost)) return cost.holder() == Budget.STATE ? EtcdError.NO_SPACE : EtcdError.AUTH_STORE_FULL;
         long before = pending(cost).getAndAdd(cost.bytes());
         // All members propose at the same time, so each may use only its part of what is free.
         int members = member.state().members().all().size();
         if (before == 0 || (before + cost.bytes()) * members <= freeBytes(cost)) return null;
         release(cost);
-        return Refusal.TOO_MANY_REQUESTS;
+        return EtcdError.TOO_MANY_REQUESTS;
     }
 
     void release(HeapCost cost) {
@@ -47,6 +47,6 @@ final class StateLimits {
     }
 
     private AtomicLong pending(HeapCost cost) {
-        return cost.holder() == Holder.STATE ? pendingStateBytes : pendingAuthBytes;
+        return cost.holder() == Budget.STATE ? pendingStateBytes : pendingAuthBytes;
     }
 }

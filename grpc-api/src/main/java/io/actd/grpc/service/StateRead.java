@@ -1,9 +1,9 @@
 package io.actd.grpc.service;
 
-import io.actd.grpc.call.Call;
 import io.actd.actors.api.ReadTask;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import java.util.function.Supplier;
 
 /**
@@ -11,14 +11,14 @@ import java.util.function.Supplier;
  *
  * @param timed told how long the read took
  */
-record StateRead(Call call, Supplier<Outcome> read, Timed timed) implements ReadTask, Runnable {
+record StateRead(UnaryCall call, Supplier<Outcome> read, Timed timed) implements ReadTask, Runnable {
     /** Receives the time that a read took. */
     interface Timed {
         void took(boolean success, long nanos);
     }
 
     /** A read whose time is not measured. */
-    StateRead(Call call, Supplier<Outcome> read) {
+    StateRead(UnaryCall call, Supplier<Outcome> read) {
         this(call, read, (success, nanos) -> {});
     }
 
@@ -35,7 +35,7 @@ record StateRead(Call call, Supplier<Outcome> read, Timed timed) implements Read
     }
 
     @Override
-    public void refused(Refusal refusal) {
+    public void refused(EtcdError refusal) {
         call.refuse(refusal);
     }
 }

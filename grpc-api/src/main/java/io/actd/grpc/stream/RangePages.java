@@ -1,16 +1,16 @@
 package io.actd.grpc.stream;
 
 import com.google.protobuf.ByteString;
-import io.actd.grpc.call.RpcFailure;
-import io.actd.persistence.environment.Memory;
+import io.actd.grpc.call.RpcException;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.persistence.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** The chunks of a RangeStream: pages of one range at one revision (spec RS-4). One thread at a time; must be closed. */
@@ -22,7 +22,7 @@ final class RangePages {
 
     private final StateMachine state;
     private final RangeRequest request;
-    private final Memory.Reservation memory;
+    private final MemoryBudgets.Reservation memory;
     private final long chunkBytes;
     private ByteString from;
     private long sent;
@@ -32,7 +32,7 @@ final class RangePages {
     private boolean finished;
 
     /** @param maxChunkBytes a chunk ends with the key-value that exceeds this, or sooner (spec RS-6) */
-    RangePages(StateMachine state, RangeRequest request, Memory.Share share, long maxChunkBytes) {
+    RangePages(StateMachine state, RangeRequest request, MemoryBudgets.Share share, long maxChunkBytes) {
         this.state = state;
         this.request = request;
         this.memory = share.reserve();
@@ -40,14 +40,14 @@ final class RangePages {
         this.from = request.getKey();
     }
 
-    /** The next chunk; null at the end. Throws {@link RpcFailure} if the revision is gone, or there is no memory for the chunk. */
+    /** The next chunk; null at the end. Throws {@link RpcException} if the revision is gone, or there is no memory for the chunk. */
     @Nullable
     RangeResponse next() {
         if (finished) return null;
         var page = read();
         long pageBytes = Math.max(page.getSerializedSize(), (long) page.getKvsCount() * MvccStore.MIN_KEY_COST_BYTES);
         if (!memory.tryResize(Math.max(memory.bytes(), RETAINED_CHUNKS * pageBytes))) {
-            throw new RpcFailure(Refusal.TOO_MANY_REQUESTS);
+            throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
         if (first == null) first = page.toBuilder().clearKvs().build();
         sent += page.getKvsCount();
@@ -83,7 +83,7 @@ final class RangePages {
                 .setRevision(revision);
         return switch (state.range(page.build())) {
             case Outcome.Ok ok -> (RangeResponse) ok.response();
-            case Outcome.Refused refused -> throw new RpcFailure(refused.refusal());
+            case Outcome.Refused refused -> throw new RpcException(refused.refusal());
         };
     }
 

@@ -1,16 +1,16 @@
 package io.actd.grpc.stream;
 
-import io.actd.grpc.auth.Access;
-import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.LongAnswer;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
-import io.actd.actors.api.Reads;
-import io.actd.persistence.environment.Memory;
-import io.actd.protocol.Refusal;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.IncrementalResponse;
+import io.actd.grpc.call.RpcException;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.RequestChecks;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeStreamResponse;
-import io.actd.persistence.state.RequestChecks;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves RangeStream calls. Thread-safe. */
 public final class RangeStreams {
-    private final Reads member;
-    private final Access access;
+    private final ReadApi member;
+    private final AccessControl access;
     private final int maxRequestBytes;
 
-    public RangeStreams(Reads member, Access access, int maxRequestBytes) {
+    public RangeStreams(ReadApi member, AccessControl access, int maxRequestBytes) {
         this.member = member;
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
@@ -31,10 +31,10 @@ public final class RangeStreams {
     /** The range in pages, which are read as fast as the client takes them. */
     public Source<RangeStreamResponse, NotUsed> open(RangeRequest request, Caller caller) {
         var refusal = streamRefusal(request);
-        if (refusal != null) return Source.failed(new RpcFailure(refusal));
-        var memory = caller.memory(Memory.Holder.CALLS, member.memory()).reserve();
+        if (refusal != null) return Source.failed(new RpcException(refusal));
+        var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
         if (!memory.tryResize(request.getSerializedSize()))
-            return Source.failed(new RpcFailure(Refusal.TOO_MANY_REQUESTS));
+            return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
         var fresh = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();
         var read = new ReadTask() {
             @Override
@@ -43,8 +43,8 @@ public final class RangeStreams {
             }
 
             @Override
-            public void refused(Refusal why) {
-                fresh.completeExceptionally(new RpcFailure(why));
+            public void refused(EtcdError why) {
+                fresh.completeExceptionally(new RpcException(why));
             }
         };
         if (request.getSerializable() && !access.isFromElsewhere(caller)) read.run();
@@ -58,7 +58,7 @@ public final class RangeStreams {
     }
 
     /** Spec RS-2: the checks of Range come first. */
-    private static @Nullable Refusal streamRefusal(RangeRequest request) {
+    private static @Nullable EtcdError streamRefusal(RangeRequest request) {
         var refusal = RequestChecks.check(request);
         if (refusal != null) return refusal;
         boolean byKey = request.getSortTarget() == RangeRequest.SortTarget.KEY;
@@ -68,26 +68,26 @@ public final class RangeStreams {
                     case ASCEND -> byKey;
                     case DESCEND, UNRECOGNIZED -> false;
                 };
-        if (!inOrder) return Refusal.STREAM_SORT_UNSUPPORTED;
+        if (!inOrder) return EtcdError.STREAM_SORT_UNSUPPORTED;
         boolean filtered = request.getMinModRevision() != 0
                 || request.getMaxModRevision() != 0
                 || request.getMinCreateRevision() != 0
                 || request.getMaxCreateRevision() != 0;
-        return filtered ? Refusal.STREAM_FILTER_UNSUPPORTED : null;
+        return filtered ? EtcdError.STREAM_FILTER_UNSUPPORTED : null;
     }
 
     private Source<RangeStreamResponse, NotUsed> pages(RangeRequest request, Caller caller) {
         var state = member.state();
         var refusal = access.refusal(caller, checks -> checks.read(request));
-        if (refusal != null) return Source.failed(new RpcFailure(refusal));
+        if (refusal != null) return Source.failed(new RpcException(refusal));
         var lists = member.listExecutor();
         // Order by key is what pages come in; a target without an order would sort within each page.
         var byKey = request.toBuilder().clearSortOrder().clearSortTarget().build();
-        var replies = caller.memory(Memory.Holder.REPLIES, member.memory());
-        return LongAnswer.of(
+        var replies = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
+        return IncrementalResponse.of(
                         () -> {
                             var pages = new RangePages(state, byKey, replies, maxRequestBytes);
-                            return new LongAnswer.Parts<>(pages::next, pages::close);
+                            return new IncrementalResponse.Parts<>(pages::next, pages::close);
                         },
                         lists)
                 .map(chunk ->

@@ -1,23 +1,23 @@
 package io.actd.grpc.stream;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.actd.grpc.auth.Access;
+import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.WatchApi;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchResponseSink;
+import io.actd.actors.watch.WatchStream;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.metrics.Limit;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCancelRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.actors.watch.StoredResponse;
-import io.actd.actors.watch.WatchHub;
-import io.actd.actors.watch.WatchOutlet;
-import io.actd.actors.watch.WatchStream;
-import io.actd.actors.watch.Watches;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -54,7 +54,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
     private static final long WATCH_BYTES = 640;
 
     /** What all streams of a member use. */
-    record Shared(Watches watches, Access access, WatchBudget budget, ClientLimits limits) {}
+    record Shared(WatchApi watches, AccessControl access, WatchBudget budget, ClientLimits limits) {}
 
     private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
     private final Outlet<WatchResponse> out = Outlet.create("WatchBridge.out");
@@ -108,7 +108,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         return new Logic();
     }
 
-    private final class Logic extends GraphStageLogic implements WatchOutlet {
+    private final class Logic extends GraphStageLogic implements WatchResponseSink {
         private final CompletableFuture<ActorRef<WatchStream.Command>> opened = new CompletableFuture<>();
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
@@ -149,7 +149,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         @Override
         public void preStart() {
             if (!take(STREAM_BYTES)) {
-                failStage(new RpcFailure(Refusal.TOO_MANY_WATCHES));
+                failStage(new RpcException(EtcdError.TOO_MANY_WATCHES));
                 return;
             }
             opened.whenComplete((ref, failure) -> {
@@ -183,13 +183,13 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         }
 
         @Override
-        public @Nullable Refusal refusal(RangeRequest range) {
+        public @Nullable EtcdError refusal(RangeRequest range) {
             return shared.access().refusal(caller, checks -> checks.check(range));
         }
 
         @Override
-        public void fail(Refusal refusal) {
-            onFailed.invoke(new RpcFailure(refusal));
+        public void fail(EtcdError refusal) {
+            onFailed.invoke(new RpcException(refusal));
         }
 
         private void acknowledge() {

@@ -1,6 +1,6 @@
 package io.actd.grpc.stream;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -13,10 +13,10 @@ import java.util.Map;
 final class WatchBudget {
     private static final long LITTLE_BYTES = 64 << 10;
 
-    private final Memory.Share memory;
+    private final MemoryBudgets.Share memory;
     private final Map<Object, Long> heldByConnection = new HashMap<>();
 
-    WatchBudget(Memory.Share memory) {
+    WatchBudget(MemoryBudgets.Share memory) {
         this.memory = memory;
     }
 

@@ -2,13 +2,13 @@ package io.actd.grpc.stream;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.actd.grpc.call.RpcFailure;
-import io.actd.grpc.call.StreamEncoding;
-import io.actd.grpc.call.StreamResponse;
-import io.actd.persistence.backend.BackendClosed;
-import io.actd.persistence.mvcc.ReadOvertaken;
-import io.actd.protocol.Refusal;
 import io.actd.actors.watch.StoredResponse;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.call.StreamEncoding;
+import io.actd.grpc.call.StreamMessage;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
 import java.lang.ref.SoftReference;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * time share its encoding.
  */
 final class WatchEncoder {
-    private static final int PART_BYTES = StreamResponse.PART_BYTES;
+    private static final int PART_BYTES = StreamMessage.PART_BYTES;
 
     private record EventId(StreamEncoding encoding, long revision, int sub, boolean hasPrevKv) {}
 
@@ -39,9 +39,9 @@ final class WatchEncoder {
         this.reads = reads;
     }
 
-    StreamResponse.InParts of(StoredResponse response) {
+    StreamMessage.InParts of(StoredResponse response) {
         int size = Math.toIntExact(response.sizeBytes());
-        return new StreamResponse.InParts(
+        return new StreamMessage.InParts(
                 size,
                 encoding -> Source.unfoldAsync(
                         new Cursor(response, encoding, encoding.begin(response.head(), size)),
@@ -94,8 +94,8 @@ final class WatchEncoder {
             StoredResponse.Slice slice;
             try {
                 slice = response.read(position, PART_BYTES);
-            } catch (ReadOvertaken | BackendClosed e) {
-                throw new RpcFailure(Refusal.WATCH_INTERRUPTED);
+            } catch (ReadCompactedException | BackendClosedException e) {
+                throw new RpcException(EtcdError.WATCH_INTERRUPTED);
             }
             nextPosition = slice.next();
             if (slice.events().isEmpty()) {

@@ -2,17 +2,17 @@ package io.actd.grpc.stream;
 
 import static io.actd.grpc.call.Permission.CHECKED_LATER;
 
-import io.actd.grpc.auth.Access;
+import io.actd.actors.watch.StoredResponse;
+import io.actd.actors.watch.WatchApi;
+import io.actd.grpc.auth.AccessControl;
 import io.actd.grpc.call.Caller;
 import io.actd.grpc.call.Requires;
 import io.actd.grpc.call.StreamCall;
 import io.actd.grpc.limit.ClientLimits;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.protocol.api.Watch;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.actors.watch.StoredResponse;
-import io.actd.actors.watch.Watches;
 import java.util.concurrent.Executor;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -23,8 +23,9 @@ public final class WatchService implements Watch {
     private final WatchEncoder encoder;
 
     /** @param reads runs the reads of large responses */
-    public WatchService(Watches watches, Access access, Memory memory, ClientLimits limits, Executor reads) {
-        var budget = new WatchBudget(memory.of(Memory.Holder.WATCHERS));
+    public WatchService(
+            WatchApi watches, AccessControl access, MemoryBudgets memory, ClientLimits limits, Executor reads) {
+        var budget = new WatchBudget(memory.of(MemoryBudgets.Budget.WATCHERS));
         this.shared = new WatchBridge.Shared(watches, access, budget, limits);
         this.encoder = new WatchEncoder(reads);
     }

@@ -2,7 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.grpc.config.ApiConfig;
 import io.actd.grpc.limit.ClientLimits;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,10 +51,10 @@ public final class ClientPort {
         SHUTDOWN
     }
 
-    final Endpoint endpoint;
+    final ListenEndpoint endpoint;
     final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
     final PortSettings settings;
-    final Memory memory;
+    final MemoryBudgets memory;
     final ClientLimits limits;
     final Materializer materializer;
 
@@ -76,11 +76,11 @@ public final class ClientPort {
      * @throws IOException if the address cannot be bound
      */
     public ClientPort(
-            Endpoint endpoint,
+            ListenEndpoint endpoint,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler,
             ActorSystem<?> system,
             ApiConfig config,
-            Memory memory,
+            MemoryBudgets memory,
             ClientLimits limits)
             throws IOException {
         this.endpoint = endpoint;
@@ -143,7 +143,7 @@ public final class ClientPort {
             channel.closeFuture().addListener(done -> limits.left(client));
         }
         connections.add(channel);
-        var connection = new Connection(this, channel);
+        var connection = new ClientConnection(this, channel);
         channel.pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, settings.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),

@@ -1,11 +1,11 @@
 package io.actd.grpc.transport;
 
+import io.actd.grpc.call.BufferedResponse;
 import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.Pending;
-import io.actd.grpc.call.WaitingAnswer;
+import io.actd.grpc.call.PendingResponse;
 import io.actd.grpc.metrics.Limit;
-import io.actd.grpc.rpc.Answers;
-import io.actd.protocol.Refusal;
+import io.actd.grpc.rpc.GrpcResponses;
+import io.actd.protocol.EtcdError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -52,16 +52,16 @@ abstract class Exchange {
     /** The heap of the stream that reads a request or writes a response. */
     private static final int STREAM_BYTES = 6 << 10;
 
-    final Connection connection;
+    final ClientConnection connection;
     final RequestBody body;
 
-    private final Pending.Closed closed = new Pending.Closed();
+    private final PendingResponse.Closed closed = new PendingResponse.Closed();
 
     /** Null once the handler has the request. */
     private @Nullable RequestHead head;
 
     private boolean headersOnly;
-    private @Nullable Pending<?> pending;
+    private @Nullable PendingResponse<?> pending;
     private @Nullable KillSwitch stream;
     private List<Tuple2<String, String>> trailers = List.of();
 
@@ -78,7 +78,7 @@ abstract class Exchange {
 
     private boolean responded;
 
-    Exchange(Connection connection) {
+    Exchange(ClientConnection connection) {
         this.connection = connection;
         this.body = new RequestBody(this, connection);
     }
@@ -135,20 +135,21 @@ abstract class Exchange {
         head = null;
         if (!body.isComplete() && !takeStreamMemory()) {
             body.discard();
-            respond(Answers.failed(GrpcStatus.of(Refusal.TOO_MANY_REQUESTS)).withStatus(request.isGrpc() ? 200 : 429));
+            respond(GrpcResponses.failed(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS))
+                    .withStatus(request.isGrpc() ? 200 : 429));
             return false;
         }
         try {
             var response = connection
                     .port
                     .handler
-                    .apply(request.toRequest(template.addAttribute(Pending.CLOSED, closed), body::entity))
+                    .apply(request.toRequest(template.addAttribute(PendingResponse.CLOSED, closed), body::entity))
                     .toCompletableFuture();
             if (response.isDone()) {
                 respond(response.join());
                 return false;
             }
-            if (response instanceof Pending<?> cancellable) pending = cancellable;
+            if (response instanceof PendingResponse<?> cancellable) pending = cancellable;
             response.thenAccept(this::respondLater);
             return true;
         } catch (RequestHead.RejectedException e) {
@@ -188,7 +189,7 @@ abstract class Exchange {
             discard(response);
             finish(writeHeaders(response, true));
         } else if (response.entity() instanceof HttpEntity.Strict strict) {
-            var held = response.getAttribute(WaitingAnswer.RELEASE);
+            var held = response.getAttribute(BufferedResponse.RELEASE);
             held.ifPresent(action -> release = action);
             response.getAttribute(AttributeKeys.trailer).ifPresent(trailer -> setTrailers((Trailer) trailer));
             writeHeaders(response, false);
@@ -255,7 +256,7 @@ abstract class Exchange {
     private static ByteBuf wrap(ByteString bytes) {
         if (bytes.isCompact()) return Unpooled.wrappedBuffer(bytes.toArrayUnsafe());
         // A chunk in several pieces is copied only if it is small.
-        if (bytes.length() <= WaitingAnswer.LEAST_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
+        if (bytes.length() <= BufferedResponse.LEAST_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
         return Unpooled.wrappedBuffer(
                 StreamSupport.stream(bytes.getByteBuffers().spliterator(), false)
                         .toArray(ByteBuffer[]::new));
@@ -309,7 +310,7 @@ abstract class Exchange {
 
     /** Tells the source of a response that nobody will read it. Any thread. */
     private void discard(HttpResponse response) {
-        response.getAttribute(WaitingAnswer.RELEASE).ifPresent(Runnable::run);
+        response.getAttribute(BufferedResponse.RELEASE).ifPresent(Runnable::run);
         var materializer = connection.port.materializer;
         if (!response.entity().isStrict() && !materializer.isShutdown())
             response.entity().getDataBytes().runWith(Sink.cancelled(), materializer);
@@ -335,7 +336,7 @@ abstract class Exchange {
     /** Lists the header fields of a response, with the capitalization of HTTP/1. */
     static void forEachHeader(HttpResponse response, BiConsumer<String, String> field) {
         var entity = response.entity();
-        boolean grpc = entity.getContentType() == Answers.GRPC;
+        boolean grpc = entity.getContentType() == GrpcResponses.GRPC;
         if (grpc) {
             field.accept("Content-Type", "application/grpc");
         } else {

@@ -2,7 +2,7 @@ package io.actd.grpc.transport;
 
 import io.actd.grpc.call.GrpcStatus;
 import io.actd.grpc.metrics.Limit;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -53,24 +53,24 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
     /** How long a client that has closed its side of the connection may still get its response. It may as well have left. */
     private static final Duration HALF_CLOSED_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Connection connection;
+    private final ClientConnection connection;
 
     /** Messages of pipelined requests. Reading pauses while there are any, so they stem from one read. */
     private final Queue<HttpObject> queued = new ArrayDeque<>();
 
-    private final Memory.Reservation queuedMemory;
+    private final MemoryBudgets.Reservation queuedMemory;
 
     private @Nullable RequestExchange current;
 
     /** No further request is served. */
     private boolean closing;
 
-    private Http1Handler(Connection connection) {
+    private Http1Handler(ClientConnection connection) {
         this.connection = connection;
         this.queuedMemory = connection.memory.reserve();
     }
 
-    static void addTo(ChannelPipeline pipeline, Connection connection) {
+    static void addTo(ChannelPipeline pipeline, ClientConnection connection) {
         var handler = new Http1Handler(connection);
         var config = new HttpDecoderConfig()
                 .setMaxInitialLineLength(MAX_LINE_BYTES)

@@ -7,7 +7,7 @@ import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
 import io.actd.grpc.metrics.Limit;
-import io.actd.grpc.rpc.Answers;
+import io.actd.grpc.rpc.GrpcResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -83,7 +83,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** How long headers without data wait for it, before the handler gets the request. */
     private static final Duration DATA_DELAY = Duration.ofMillis(10);
 
-    private final Connection client;
+    private final ClientConnection client;
     private final PortSettings settings;
     private final HttpRequest template;
     private final Http2Connection.PropertyKey key = connection().newKey();
@@ -99,7 +99,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     private boolean receivedSincePing;
     private @Nullable Future<?> pingTimer;
 
-    static Http2Handler create(Connection client) {
+    static Http2Handler create(ClientConnection client) {
         var connection = new DefaultHttp2Connection(true);
         var distributor = new UniformStreamByteDistributor(connection);
         distributor.minAllocationChunk(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
@@ -110,7 +110,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         return new Http2Handler(client, new DefaultHttp2ConnectionDecoder(connection, encoder, reader), encoder);
     }
 
-    private Http2Handler(Connection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
+    private Http2Handler(ClientConnection client, Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder) {
         super(
                 decoder,
                 encoder,
@@ -396,7 +396,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         @Override
         ChannelFuture writeHeaders(HttpResponse response, boolean last) {
             if (!last
-                    && response.entity().getContentType() == Answers.GRPC
+                    && response.entity().getContentType() == GrpcResponses.GRPC
                     && !response.getHeaders().iterator().hasNext())
                 return encoder().writeHeaders(context, stream.id(), GRPC_HEADERS, 0, false, context.newPromise());
             var headers = new DefaultHttp2Headers(false)

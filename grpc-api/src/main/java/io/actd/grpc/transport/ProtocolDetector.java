@@ -19,16 +19,16 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** The start of HTTP/2's preface. No method of HTTP/1 begins like it. */
     private static final String HTTP2 = "PRI";
 
-    private final Connection connection;
+    private final ClientConnection connection;
 
     /** Null unless this detector sits behind TLS. */
     private final @Nullable SslHandler secure;
 
-    ProtocolDetector(Connection connection) {
+    ProtocolDetector(ClientConnection connection) {
         this(connection, null);
     }
 
-    private ProtocolDetector(Connection connection, @Nullable SslHandler secure) {
+    private ProtocolDetector(ClientConnection connection, @Nullable SslHandler secure) {
         this.connection = connection;
         this.secure = secure;
     }

@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import io.actd.grpc.limit.RequestBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The bytes of a request that the handler has not read yet. They count as memory of the connection. */
 final class RequestBody {
     private final Exchange exchange;
-    private final Connection connection;
+    private final ClientConnection connection;
 
     private final RequestBuffer unread;
     private boolean complete;
@@ -29,7 +29,7 @@ final class RequestBody {
     /** Not null while the handler waits for bytes. */
     private @Nullable CompletableFuture<Optional<ByteString>> demand;
 
-    RequestBody(Exchange exchange, Connection connection) {
+    RequestBody(Exchange exchange, ClientConnection connection) {
         this.exchange = exchange;
         this.connection = connection;
         this.unread = new RequestBuffer(connection.memory);
@@ -79,7 +79,7 @@ final class RequestBody {
             demand = next;
             deliver();
         });
-        return open ? next : CompletableFuture.failedFuture(new RpcFailure(GrpcStatus.CLIENT_LEFT));
+        return open ? next : CompletableFuture.failedFuture(new RpcException(GrpcStatus.CLIENT_LEFT));
     }
 
     private CompletionStage<Done> cancel() {
@@ -94,7 +94,7 @@ final class RequestBody {
         var next = demand;
         if (next == null || (unread.bytes().isEmpty() && !complete && !discarding)) return;
         demand = null;
-        if (discarding) next.completeExceptionally(new RpcFailure(GrpcStatus.CLIENT_LEFT));
+        if (discarding) next.completeExceptionally(new RpcException(GrpcStatus.CLIENT_LEFT));
         else next.complete(unread.bytes().isEmpty() ? Optional.empty() : Optional.of(take()));
     }
 

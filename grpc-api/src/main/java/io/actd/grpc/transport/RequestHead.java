@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.call.GrpcStatus;
-import io.actd.grpc.rpc.Answers;
+import io.actd.grpc.rpc.GrpcResponses;
 import java.io.Serial;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class RequestHead {
 
         RejectedException(int httpStatus, GrpcStatus status) {
             super(status.message(), null, false, false);
-            this.response = Answers.failed(status).withStatus(httpStatus);
+            this.response = GrpcResponses.failed(status).withStatus(httpStatus);
         }
     }
 
@@ -93,7 +93,7 @@ final class RequestHead {
         if (headers.size() > MAX_FIELDS) throw tooLarge();
         try {
             if (isGrpc() && template.protocol().value().equals("HTTP/2.0"))
-                return grpcRequest(template).withHeaders(headers).withEntity(body.apply(Answers.GRPC));
+                return grpcRequest(template).withHeaders(headers).withEntity(body.apply(GrpcResponses.GRPC));
             var known = HttpMethods.lookup(method)
                     .orElseThrow(() ->
                             new RejectedException(501, GrpcStatus.unimplemented("unknown HTTP method " + method)));

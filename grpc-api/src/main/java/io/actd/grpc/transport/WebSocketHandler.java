@@ -1,7 +1,7 @@
 package io.actd.grpc.transport;
 
 import io.actd.grpc.metrics.Limit;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -58,10 +58,10 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
             Graph<FlowShape<Message, Message>, ?> flow,
             @Nullable String subprotocol) {}
 
-    private final Connection connection;
+    private final ClientConnection connection;
     private final FrameExchange exchange;
 
-    private WebSocketHandler(Connection connection) {
+    private WebSocketHandler(ClientConnection connection) {
         this.connection = connection;
         this.exchange = new FrameExchange(connection);
     }
@@ -82,7 +82,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
                 .toList());
     }
 
-    static void start(Connection connection, HttpRequest request, HttpResponse response, Accepted accepted) {
+    static void start(ClientConnection connection, HttpRequest request, HttpResponse response, Accepted accepted) {
         var handler = new WebSocketHandler(connection);
         connection.channel.pipeline().addLast(handler);
         var headers = new DefaultHttpHeaders();
@@ -163,10 +163,10 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
 
     /** Counts the decoder's buffer, which keeps its size for as long as a byte in it is unread. */
     private static final class FrameDecoder extends WebSocket13FrameDecoder {
-        private final Connection connection;
-        private final Memory.Reservation buffered;
+        private final ClientConnection connection;
+        private final MemoryBudgets.Reservation buffered;
 
-        FrameDecoder(Connection connection, WebSocketDecoderConfig config) {
+        FrameDecoder(ClientConnection connection, WebSocketDecoderConfig config) {
             super(config);
             this.connection = connection;
             this.buffered = connection.memory.reserve();
@@ -185,7 +185,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     private static final class FrameExchange extends Exchange {
         private boolean inMessage;
 
-        FrameExchange(Connection connection) {
+        FrameExchange(ClientConnection connection) {
             super(connection);
         }
 

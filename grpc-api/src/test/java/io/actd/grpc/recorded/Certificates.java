@@ -1,7 +1,7 @@
 package io.actd.grpc.recorded;
 
-import io.actd.grpc.transport.Endpoint;
-import io.actd.testkit.Authority;
+import io.actd.grpc.transport.ListenEndpoint;
+import io.actd.testkit.TestCa;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -29,23 +29,23 @@ public final class Certificates implements AutoCloseable {
     private static final char[] NO_PASSWORD = {};
 
     private final Path dir;
-    private final Authority authority;
+    private final TestCa authority;
     private final Map<String, ManagedChannel> channels = new HashMap<>();
 
     public Certificates(Path dir) {
         this.dir = dir;
-        this.authority = new Authority(dir, "ca.crt");
+        this.authority = new TestCa(dir, "ca.crt");
     }
 
     /** @param demanded whether clients have to show one */
     public Supplier<SslContext> server(boolean demanded) throws Exception {
-        var pair = Authority.keys("EC", 256);
+        var pair = TestCa.keys("EC", 256);
         authority.issue("server", "server", Duration.ofDays(1), pair, true, "127.0.0.1");
         var context = SslContextBuilder.forServer(pair.getPrivate(), (X509Certificate) read("server.crt"))
                 .sslProvider(SslProvider.JDK)
                 .trustManager((X509Certificate) read("ca.crt"))
                 .clientAuth(demanded ? ClientAuth.REQUIRE : ClientAuth.NONE)
-                .applicationProtocolConfig(Endpoint.ALPN)
+                .applicationProtocolConfig(ListenEndpoint.ALPN)
                 .build();
         return () -> context;
     }
@@ -56,7 +56,7 @@ public final class Certificates implements AutoCloseable {
         store.load(null, NO_PASSWORD);
         store.setCertificateEntry("ca", read("ca.crt"));
         if (!commonName.isEmpty()) {
-            var pair = Authority.keys("EC", 256);
+            var pair = TestCa.keys("EC", 256);
             authority.issue(commonName, commonName, Duration.ofDays(1), pair, false, "127.0.0.1");
             var shown = new Certificate[] {read(commonName + ".crt")};
             store.setKeyEntry("client", pair.getPrivate(), NO_PASSWORD, shown);

@@ -1,11 +1,11 @@
 package io.actd.grpc.recorded;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.actd.grpc.auth.LoginConfig;
-import io.actd.grpc.auth.SignedTokens;
-import io.actd.grpc.auth.Tokens;
+import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.grpc.auth.TokenProvider;
 import io.actd.grpc.config.ApiConfig;
-import io.actd.testkit.Authority;
+import io.actd.testkit.TestCa;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,15 +59,16 @@ final class Flags {
         return values.containsKey(flag);
     }
 
-    LoginConfig login() {
+    AuthConfig login() {
         // A cheap hash: what is compared does not depend on it.
-        return new LoginConfig(tokens(), has("client-cert-auth"), 4);
+        return new AuthConfig(tokens(), has("client-cert-auth"), 4);
     }
 
-    private Tokens tokens() {
+    private TokenProvider tokens() {
         var kind = values.getOrDefault("auth-token", "simple");
         if (!kind.startsWith("jwt")) {
-            return new Tokens.Simple(Duration.ofSeconds(Long.parseLong(values.getOrDefault("auth-token-ttl", "300"))));
+            return new TokenProvider.Simple(
+                    Duration.ofSeconds(Long.parseLong(values.getOrDefault("auth-token-ttl", "300"))));
         }
         var method = option(kind, "sign-method").toLowerCase(Locale.ROOT);
         return tokens(method, kind.contains("priv-key"), duration(option(kind, "ttl")));
@@ -83,15 +84,15 @@ final class Flags {
     }
 
     /** Tokens that are signed with a key of that name, such as {@code es256} or {@code other-es256}. */
-    static SignedTokens tokens(String key, boolean signing, Duration life) {
+    static JwtTokenProvider tokens(String key, boolean signing, Duration life) {
         var method = key.substring(key.indexOf('-') + 1).toUpperCase(Locale.ROOT);
         if (method.startsWith("HS")) {
             var secret = new SecretKeySpec(
                     key.repeat(16).getBytes(java.nio.charset.StandardCharsets.US_ASCII), "HmacSHA256");
-            return new SignedTokens(method, secret, secret, life);
+            return new JwtTokenProvider(method, secret, secret, life);
         }
         var pair = KEYS.computeIfAbsent(
-                key, first -> method.startsWith("ES") ? Authority.keys("EC", 256) : Authority.keys("RSA", 2048));
-        return new SignedTokens(method, signing ? pair.getPrivate() : null, pair.getPublic(), life);
+                key, first -> method.startsWith("ES") ? TestCa.keys("EC", 256) : TestCa.keys("RSA", 2048));
+        return new JwtTokenProvider(method, signing ? pair.getPrivate() : null, pair.getPublic(), life);
     }
 }

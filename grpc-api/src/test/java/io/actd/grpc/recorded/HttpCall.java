@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A request over HTTP/1.1 on a connection of its own: what goes out is exactly what was given. */
-final class HttpCall implements Lines {
+final class HttpCall implements LineResponse {
     private static final String CHUNKED = "transfer-encoding";
 
     /** @param headers by their names in lower case */

@@ -7,7 +7,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.actd.grpc.Json;
-import io.actd.grpc.LiveServer;
+import io.actd.grpc.TestServer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -35,7 +35,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
                 ? MethodType.BIDI_STREAMING
                 : method.isServerStreaming() ? MethodType.SERVER_STREAMING : MethodType.UNARY;
         this.call = channel.newCall(
-                LiveServer.method(
+                TestServer.method(
                         type,
                         method.getService().getFullName() + "/" + method.getName(),
                         DynamicMessage.getDefaultInstance(method.getInputType()),

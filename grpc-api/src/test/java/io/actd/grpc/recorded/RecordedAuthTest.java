@@ -11,12 +11,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RecordedAuthTest {
     @TestFactory
     Stream<DynamicTest> auth() throws Exception {
-        return Recorded.scenarios("auth.jsonl");
+        return RecordedScenarios.scenarios("auth.jsonl");
     }
 
     /** Cases in which etcd does not do what a reader would expect. */
     @TestFactory
     Stream<DynamicTest> more() throws Exception {
-        return Recorded.scenarios("auth-more.jsonl");
+        return RecordedScenarios.scenarios("auth-more.jsonl");
     }
 }

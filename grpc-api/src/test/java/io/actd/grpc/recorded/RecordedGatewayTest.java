@@ -11,12 +11,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RecordedGatewayTest {
     @TestFactory
     Stream<DynamicTest> gateway() throws Exception {
-        return Recorded.scenarios("gateway.jsonl", HttpPlayer::play);
+        return RecordedScenarios.scenarios("gateway.jsonl", HttpReplayer::play);
     }
 
     /** Cases in which etcd does not do what a reader would expect. */
     @TestFactory
     Stream<DynamicTest> more() throws Exception {
-        return Recorded.scenarios("gateway-more.jsonl", HttpPlayer::play);
+        return RecordedScenarios.scenarios("gateway-more.jsonl", HttpReplayer::play);
     }
 }

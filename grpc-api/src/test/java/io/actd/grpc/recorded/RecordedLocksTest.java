@@ -11,6 +11,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RecordedLocksTest {
     @TestFactory
     Stream<DynamicTest> locksAndElections() throws Exception {
-        return Recorded.scenarios("lock-election.jsonl");
+        return RecordedScenarios.scenarios("lock-election.jsonl");
     }
 }

@@ -10,6 +10,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 class RecordedPatroniTest {
     @TestFactory
     Stream<DynamicTest> patroni() throws Exception {
-        return Recorded.scenarios("patroni.jsonl", HttpPlayer::play);
+        return RecordedScenarios.scenarios("patroni.jsonl", HttpReplayer::play);
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A web socket: each text frame is a line. */
-final class WebSocketCall implements Lines, WebSocket.Listener {
+final class WebSocketCall implements LineResponse, WebSocket.Listener {
     private final HttpClient client = HttpClient.newHttpClient();
     private final WebSocket socket;
     private final LinkedBlockingQueue<String> frames = new LinkedBlockingQueue<>();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.call.Caller;
-import io.actd.grpc.call.RpcFailure;
+import io.actd.grpc.call.RpcException;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -48,7 +48,7 @@ class HeadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"5", "S", "5s", "-1S", "123456789S"})
     void malformedTimeouts(String text) {
-        assertThrows(RpcFailure.class, () -> read("grpc-timeout", text));
+        assertThrows(RpcException.class, () -> read("grpc-timeout", text));
     }
 
     @Test
@@ -63,7 +63,7 @@ class HeadersTest {
 
     @Test
     void statusMessages_arePercentEncoded() {
-        assertEquals("etcdserver: no leader", Answers.percentEncoded("etcdserver: no leader"));
-        assertEquals("100%25 gr%C3%BCn%0A", Answers.percentEncoded("100% grün\n"));
+        assertEquals("etcdserver: no leader", GrpcResponses.percentEncoded("etcdserver: no leader"));
+        assertEquals("100%25 gr%C3%BCn%0A", GrpcResponses.percentEncoded("100% grün\n"));
     }
 }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.actd.grpc.LiveServer;
-import io.actd.grpc.Traffic;
+import io.actd.grpc.TestServer;
+import io.actd.grpc.TrafficType;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.recorded.Certificates;
 import java.io.IOException;
@@ -38,13 +38,13 @@ class ClientPortTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
     private static final byte[] REQUEST = "GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    private static LiveServer member;
+    private static TestServer member;
     private static Certificates certificates;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
-        member = LiveServer.start(dir);
+        member = TestServer.start(dir);
     }
 
     @AfterAll
@@ -63,7 +63,7 @@ class ClientPortTest {
     @Test
     void portWithBothSchemes_servesPlaintextAndTls() throws Exception {
         int port = member.api()
-                .bind(new Endpoint(ANY_PORT, true, certificates.server(false)), Traffic.ALL)
+                .bind(new ListenEndpoint(ANY_PORT, true, certificates.server(false)), TrafficType.ALL)
                 .port();
         assertTrue(get(new Socket("127.0.0.1", port)).contains("etcdserver"));
         assertTrue(get(certificates.client("").getSocketFactory().createSocket("127.0.0.1", port))
@@ -84,7 +84,7 @@ class ClientPortTest {
         logger.addAppender(appender);
         try {
             int port = member.api()
-                    .bind(new Endpoint(ANY_PORT, false, certificates.server(false)), Traffic.ALL)
+                    .bind(new ListenEndpoint(ANY_PORT, false, certificates.server(false)), TrafficType.ALL)
                     .port();
             var socket = new Socket("127.0.0.1", port);
             var address = socket.getLocalSocketAddress().toString();
@@ -101,9 +101,9 @@ class ClientPortTest {
     void unixSocket_replacesAStaleFileButNotALiveOne(@TempDir Path dir) throws Exception {
         var address = UnixDomainSocketAddress.of(dir.resolve("s"));
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address).close();
-        var endpoint = new Endpoint(address, true, null);
-        var server = member.api().bind(endpoint, Traffic.ALL);
-        assertThrows(IOException.class, () -> member.api().bind(endpoint, Traffic.ALL));
+        var endpoint = new ListenEndpoint(address, true, null);
+        var server = member.api().bind(endpoint, TrafficType.ALL);
+        assertThrows(IOException.class, () -> member.api().bind(endpoint, TrafficType.ALL));
         try (var client = SocketChannel.open(address)) {
             client.write(ByteBuffer.wrap(REQUEST));
             var response = Channels.newInputStream(client).readAllBytes();
@@ -116,8 +116,8 @@ class ClientPortTest {
     @Test
     void regularFileAtSocketPath_isKept(@TempDir Path dir) throws Exception {
         var file = Files.writeString(dir.resolve("s"), "data");
-        var endpoint = new Endpoint(UnixDomainSocketAddress.of(file), true, null);
-        assertThrows(IOException.class, () -> member.api().bind(endpoint, Traffic.ALL));
+        var endpoint = new ListenEndpoint(UnixDomainSocketAddress.of(file), true, null);
+        assertThrows(IOException.class, () -> member.api().bind(endpoint, TrafficType.ALL));
         assertEquals("data", Files.readString(file));
     }
 }

@@ -3,9 +3,9 @@ package io.actd.grpc.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.Calls;
-import io.actd.grpc.LiveServer;
-import io.actd.persistence.environment.Memory;
+import io.actd.grpc.TestCalls;
+import io.actd.grpc.TestServer;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,7 +34,7 @@ class Http1Test {
     private static final String PUT = post("kv/put", KEY, "");
     private static final String OK = "HTTP/1.1 200 OK";
 
-    private static LiveServer server;
+    private static TestServer server;
 
     private Socket socket;
     private BufferedReader in;
@@ -42,7 +42,7 @@ class Http1Test {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        server = LiveServer.start(dir);
+        server = TestServer.start(dir);
     }
 
     @AfterAll
@@ -128,7 +128,7 @@ class Http1Test {
         int moreThanTheSocketHolds = 400;
         for (int i = 0; i < moreThanTheSocketHolds; i++) {
             send(range);
-            new Calls(server).get("b"); // meanwhile the server answers
+            new TestCalls(server).get("b"); // meanwhile the server answers
         }
         for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(answer, response());
     }
@@ -150,7 +150,7 @@ class Http1Test {
     void requestInTwoPieces_isAnswered_whereverItIsCut() throws IOException {
         for (int cut = PUT.length() - 1; cut > 0; cut--) {
             send(PUT.substring(0, cut));
-            new Calls(server).get("a"); // meanwhile the server reads the first piece
+            new TestCalls(server).get("a"); // meanwhile the server reads the first piece
             assertEquals(OK, ask(PUT.substring(cut)).getFirst());
         }
         assertEquals(PUT.length() - 1, writes());
@@ -159,9 +159,9 @@ class Http1Test {
     @Test
     void slowBody_countsAsHeldMemory_andIsAnswered() throws Exception {
         send(PUT.substring(0, PUT.length() - 1));
-        LiveServer.await(
+        TestServer.await(
                 "counted",
-                () -> server.member().memory().of(Memory.Holder.REQUESTS).heldBytes() > 0);
+                () -> server.member().memory().of(MemoryBudgets.Budget.REQUESTS).heldBytes() > 0);
         assertEquals(OK, ask("}").getFirst());
     }
 
@@ -185,9 +185,9 @@ class Http1Test {
         var lock = post("lock/lock", "{\"name\":\"bA==\"}", "");
         ask(lock);
         send(lock);
-        LiveServer.await("in line", () -> writes() == 2);
+        TestServer.await("in line", () -> writes() == 2);
         socket.close();
-        LiveServer.await("the key goes", () -> writes() == 3);
+        TestServer.await("the key goes", () -> writes() == 3);
     }
 
     @Test
@@ -210,8 +210,8 @@ class Http1Test {
     @Test
     void incompleteHeadOfShortFields_countsTheirObjects() throws Exception {
         send("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000));
-        var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
-        LiveServer.await("memory", () -> memory.heldBytes() > 100_000);
+        var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
+        TestServer.await("memory", () -> memory.heldBytes() > 100_000);
     }
 
     @Test
@@ -236,16 +236,16 @@ class Http1Test {
 
     @Test
     void incompleteHeader_countsAsHeldMemory() throws Exception {
-        var memory = server.member().memory().of(Memory.Holder.CONNECTIONS);
+        var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
         send("GET / HTTP/1.1\r\nX: " + "v".repeat(50_000));
-        LiveServer.await("counted", () -> memory.heldBytes() > 50_000);
+        TestServer.await("counted", () -> memory.heldBytes() > 50_000);
         socket.close();
-        LiveServer.await("freed", () -> memory.heldBytes() == 0);
+        TestServer.await("freed", () -> memory.heldBytes() == 0);
     }
 
     @Test
     void webSocketWithIncompleteJson_countsAsHeldMemory() throws Exception {
-        var memory = server.member().memory().of(Memory.Holder.REQUESTS);
+        var memory = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
         try (var client = HttpClient.newHttpClient()) {
             var uri = URI.create("ws://127.0.0.1:" + server.port() + "/v3/watch");
             var webSocket = client.newWebSocketBuilder()
@@ -255,11 +255,11 @@ class Http1Test {
                 webSocket
                         .sendText("{\"create_request\":{\"key\":\"" + "A".repeat(1 << 20), true)
                         .get();
-                LiveServer.await("counted", () -> memory.heldBytes() > 1 << 20);
+                TestServer.await("counted", () -> memory.heldBytes() > 1 << 20);
             } finally {
                 webSocket.abort();
             }
         }
-        LiveServer.await("freed", () -> memory.heldBytes() == 0);
+        TestServer.await("freed", () -> memory.heldBytes() == 0);
     }
 }

@@ -5,19 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.BytesMethod;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.multijvm.client.WatchStream;
 import io.actd.multijvm.server.ServerConfig;
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchRequest;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -58,7 +58,7 @@ class BadInputIT {
     static void startServer() {
         // With a small heap a leak soon uses up the memory, which ends the process.
         ServerConfig config =
-                SERVERS.configure(Target.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx512m"));
+                SERVERS.configure(ServerUnderTest.underTest()).withEnvironment(Map.of("ACTD_JAVA_OPTS", "-Xmx512m"));
         server = SERVERS.launch(config).awaitReady();
         memoryAtStart = memory();
     }
@@ -270,7 +270,8 @@ class BadInputIT {
     @Tag("soak")
     @Test
     void thousandWatchersThatDoNotRead_harmNobody() {
-        Assumptions.assumeTrue(Target.underTest() == Target.ACTD, "etcd 3.4 keeps the healthy watcher waiting");
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD, "etcd 3.4 keeps the healthy watcher waiting");
         int values = 500;
         List<RawHttp2> deaf = new ArrayList<>();
         try (EtcdClient writer = EtcdClient.connect(server.endpoint());

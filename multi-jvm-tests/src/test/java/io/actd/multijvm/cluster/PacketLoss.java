@@ -1,6 +1,6 @@
 package io.actd.multijvm.cluster;
 
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,14 +51,15 @@ final class PacketLoss implements AutoCloseable {
     }
 
     private static String must(String commands) {
-        Command.Result result = nft(commands);
+        ExternalCommand.Result result = nft(commands);
         if (result.exitCode() != 0) {
             throw new IllegalStateException("nft: " + commands + ": " + result.all());
         }
         return result.out();
     }
 
-    private static Command.Result nft(String commands) {
-        return Command.run(List.of("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin; exec nft -f -"), Map.of(), commands);
+    private static ExternalCommand.Result nft(String commands) {
+        return ExternalCommand.run(
+                List.of("sh", "-c", "PATH=$PATH:/usr/sbin:/sbin; exec nft -f -"), Map.of(), commands);
     }
 }

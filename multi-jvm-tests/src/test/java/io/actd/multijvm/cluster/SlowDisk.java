@@ -28,13 +28,13 @@ record SlowDisk(Path mark) {
 
     /** Makes syncs slow, and returns once a sync has taken long. */
     void begin(ServerProcess process) {
-        Metrics before = Metrics.await(process, PATIENCE);
+        ScrapedMetrics before = ScrapedMetrics.await(process, PATIENCE);
         try {
             Files.createFile(mark);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Await.seldom(process.config().name() + " feels its slow disk", PATIENCE, () -> Metrics.of(process)
+        Await.seldom(process.config().name() + " feels its slow disk", PATIENCE, () -> ScrapedMetrics.of(process)
                 .meanSince(before, SYNCS)
                 .filter(seconds -> seconds > LONG_SYNC_SECONDS));
     }

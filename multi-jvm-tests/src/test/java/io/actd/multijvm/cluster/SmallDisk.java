@@ -1,6 +1,6 @@
 package io.actd.multijvm.cluster;
 
-import io.actd.multijvm.server.Command;
+import io.actd.multijvm.server.ExternalCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -21,8 +21,11 @@ final class SmallDisk implements AutoCloseable {
 
     /** Whether this process may mount anything. */
     static boolean isPossible() {
-        return Command.run(List.of("id", "-u"), Map.of(), "").out().strip().equals("0")
-                && Command.run(List.of("sh", "-c", "command -v mount"), Map.of(), "")
+        return ExternalCommand.run(List.of("id", "-u"), Map.of(), "")
+                        .out()
+                        .strip()
+                        .equals("0")
+                && ExternalCommand.run(List.of("sh", "-c", "command -v mount"), Map.of(), "")
                                 .exitCode()
                         == 0;
     }
@@ -68,7 +71,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     static void must(String... words) {
-        Command.Result result = Command.run(List.of(words), Map.of(), "");
+        ExternalCommand.Result result = ExternalCommand.run(List.of(words), Map.of(), "");
         if (result.exitCode() != 0) {
             throw new IllegalStateException(String.join(" ", words) + ": " + result.all());
         }

@@ -1,7 +1,6 @@
 package io.actd.multijvm.differential;
 
 import com.google.protobuf.Message;
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.KVGrpc;
@@ -13,6 +12,7 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,12 +29,12 @@ public final class Differential {
     private static final long WATCH_TIMEOUT_NANOS = 10_000_000_000L;
 
     private final long seed;
-    private final Side etcd;
-    private final Side actd;
+    private final ServerConnection etcd;
+    private final ServerConnection actd;
     private final StoreView store = new StoreView();
     private final Deque<String> lastSteps = new ArrayDeque<>();
 
-    private Differential(long seed, Side etcd, Side actd) {
+    private Differential(long seed, ServerConnection etcd, ServerConnection actd) {
         this.seed = seed;
         this.etcd = etcd;
         this.actd = actd;
@@ -53,14 +53,14 @@ public final class Differential {
 
     /** Compares two servers with empty stores in this many random steps. */
     public static Result run(long seed, int steps, String etcdEndpoint, String actdEndpoint) {
-        try (Side etcd = new Side(etcdEndpoint);
-                Side actd = new Side(actdEndpoint)) {
+        try (ServerConnection etcd = new ServerConnection(etcdEndpoint);
+                ServerConnection actd = new ServerConnection(actdEndpoint)) {
             return new Differential(seed, etcd, actd).run(steps);
         }
     }
 
     private Result run(int steps) {
-        Generator generator = new Generator(seed, store);
+        StepGenerator generator = new StepGenerator(seed, store);
         for (int i = 0; i < steps; i++) {
             Optional<String> difference = playSafely(generator.next());
             if (difference.isPresent()) {
@@ -109,10 +109,10 @@ public final class Differential {
         if (step instanceof Step.AwaitWatches) {
             return awaitWatches();
         }
-        CompletableFuture<Outcome> first = etcd.start(step);
-        CompletableFuture<Outcome> second = actd.start(step);
-        Outcome ofEtcd = first.join();
-        Outcome ofActd = second.join();
+        CompletableFuture<StepResult> first = etcd.start(step);
+        CompletableFuture<StepResult> second = actd.start(step);
+        StepResult ofEtcd = first.join();
+        StepResult ofActd = second.join();
         store.learn(step, ofEtcd);
         if (equal(step, ofEtcd, ofActd)) {
             return Optional.empty();
@@ -120,19 +120,19 @@ public final class Differential {
         return Optional.of("  etcd: " + ofEtcd + "\n  actd: " + ofActd);
     }
 
-    private static boolean equal(Step step, Outcome etcd, Outcome actd) {
-        if (actd instanceof Outcome.Failure failure && failure.code() == Status.Code.UNAVAILABLE) {
+    private static boolean equal(Step step, StepResult etcd, StepResult actd) {
+        if (actd instanceof StepResult.Failure failure && failure.code() == Status.Code.UNAVAILABLE) {
             return false; // even if both servers are unavailable
         }
-        if (etcd instanceof Outcome.Answer one && actd instanceof Outcome.Answer other) {
+        if (etcd instanceof StepResult.Answer one && actd instanceof StepResult.Answer other) {
             Message request =
                     switch (step) {
                         case Step.Call<?, ?> call -> call.request();
                         case Step.OpenWatch open -> open.request();
                         default -> one.message();
                     };
-            Message canonical = Canonical.of(request, one.message());
-            return canonical.equals(sameTtl(canonical, Canonical.of(request, other.message())));
+            Message canonical = ResponseNormalizer.of(request, one.message());
+            return canonical.equals(sameTtl(canonical, ResponseNormalizer.of(request, other.message())));
         }
         return etcd.equals(actd);
     }
@@ -196,7 +196,7 @@ public final class Differential {
     private static List<WatchResponse> ends(List<WatchResponse> answers) {
         return answers.stream()
                 .filter(WatchResponse::getCanceled)
-                .map(answer -> (WatchResponse) Canonical.of(answer, answer))
+                .map(answer -> (WatchResponse) ResponseNormalizer.of(answer, answer))
                 .toList();
     }
 

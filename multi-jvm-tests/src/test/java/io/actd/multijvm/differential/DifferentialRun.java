@@ -1,8 +1,8 @@
 package io.actd.multijvm.differential;
 
 import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.multijvm.server.Servers;
-import io.actd.multijvm.server.Target;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -53,8 +53,8 @@ public final class DifferentialRun implements Callable<Integer> {
     static Differential.Result freshServers(long seed, int steps) {
         Servers servers = new Servers();
         try {
-            var etcd = servers.launch(servers.configure(Target.ETCD));
-            var actd = servers.launch(servers.configure(Target.underTest()));
+            var etcd = servers.launch(servers.configure(ServerUnderTest.ETCD));
+            var actd = servers.launch(servers.configure(ServerUnderTest.underTest()));
             etcd.awaitReady();
             actd.awaitReady();
             return Differential.run(seed, steps, etcd.endpoint(), actd.endpoint())

@@ -2,12 +2,12 @@ package io.actd.multijvm.differential;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.KeyRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,8 +51,8 @@ final class StoreView {
     private final Set<Step.WatcherId> cancelled = new HashSet<>();
     private final List<Watcher> open = new ArrayList<>();
 
-    void learn(Step step, Outcome outcome) {
-        if (!(outcome instanceof Outcome.Answer answer)) {
+    void learn(Step step, StepResult outcome) {
+        if (!(outcome instanceof StepResult.Answer answer)) {
             return;
         }
         learnRevision(answer.message());

@@ -2,8 +2,8 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,17 +14,17 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class AllPausedIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record L1: when the members go on, the leader's time and that of
     // every lease is over, but no member knows it yet
     @Test
     void allStoppedAtOnce_nothingIsWritten_andTheyGoOnAsIfNothingHadBeen() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
-            cluster.members().forEach(Member::pause);
-            assertTrue(load.standsStill(Cluster.pause(i)));
-            cluster.members().forEach(Member::resume);
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            cluster.members().forEach(ClusterMember::pause);
+            assertTrue(load.standsStill(FaultCluster.pause(i)));
+            cluster.members().forEach(ClusterMember::resume);
             load.awaitWrites(300);
         }
     }

@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class BulkIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record D18: many operations and a short log in memory; a member that was down catches up from disk
     @Test
@@ -22,14 +22,14 @@ class BulkIT {
         Load load = cluster.alone()
                 .start(3, "--snapshot-count=5000", "--snapshot-catchup-entries=1000")
                 .load()
-                .bulk(50, Cluster.times(14_000));
-        Member away = cluster.followers().get(0);
+                .bulk(50, FaultCluster.times(14_000));
+        ClusterMember away = cluster.followers().get(0);
         away.kill();
         load.awaitWrites(10_000);
         away.restart();
         cluster.moveLeader(away);
         load.awaitWrites(1_000);
-        Member slow = cluster.leader();
+        ClusterMember slow = cluster.leader();
         slow.pause();
         load.awaitWrites(1_000);
         slow.resume();

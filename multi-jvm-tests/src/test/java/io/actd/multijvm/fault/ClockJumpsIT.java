@@ -2,8 +2,8 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ class ClockJumpsIT {
     private static final int STROBES = 6;
 
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record L2: leases and elections use only the monotonic clock
     @Test
@@ -29,7 +29,7 @@ class ClockJumpsIT {
         Load load = cluster.withClockOfItsOwn("m1").start(3).load();
         load.leasesMayEndLaterBy(
                 Duration.ofSeconds(1)); // libfaketime slows m1 down; a wrong use of its clock would cost an hour
-        Member jumpy = cluster.members().get(0);
+        ClusterMember jumpy = cluster.members().get(0);
         assertTrue(cluster.leadsOn(jumpy, () -> {
             for (Duration off : List.of(HOUR, HOUR.negated())) {
                 jumpy.clockJump(off);

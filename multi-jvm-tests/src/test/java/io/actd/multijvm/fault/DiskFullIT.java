@@ -1,8 +1,8 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Holding;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.SmallDiskContent;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -18,14 +18,14 @@ class DiskFullIT {
     private static final int SOON_FULL = 90;
 
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     @Test
     void fullDiskOfAFollowersStore_endsItWithTheReason_andDisturbsNobodyElse() {
-        Load load = cluster.onDisksOf(768, Holding.STORE)
+        Load load = cluster.onDisksOf(768, SmallDiskContent.STORE)
                 .start(3, "--disk-reserve-bytes=0")
                 .load();
-        Member full = cluster.followers().get(0);
+        ClusterMember full = cluster.followers().get(0);
         cluster.fillDisk(full, SOON_FULL);
         load.flood(60, 400, 128 << 10);
         full.endsForWantOfSpace();

@@ -1,11 +1,11 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Holding;
-import io.actd.multijvm.cluster.Member;
-import io.actd.multijvm.cluster.TimeBound;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DowntimeLimit;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.SmallDiskContent;
+import io.actd.multijvm.load.DiskSpaceClient;
 import io.actd.multijvm.load.Load;
-import io.actd.multijvm.load.SpaceUser;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -22,20 +22,20 @@ class DiskNearlyFullIT {
     private static final int NEARLY_FULL = 200;
 
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record D20; spec MT-7: writes must succeed again five seconds after there is space
     @ParameterizedTest
     @EnumSource
-    void nearlyFullDiskOfAFollower_stopsAllWrites_untilThereIsSpaceAndTheAlarmIsDisarmed(Holding what) {
+    void nearlyFullDiskOfAFollower_stopsAllWrites_untilThereIsSpaceAndTheAlarmIsDisarmed(SmallDiskContent what) {
         Load load = cluster.onDisksOf(768, what).start(3).load();
-        TimeBound bound = TimeBound.writesAreBackWithin(Duration.ofSeconds(5));
-        for (int i = 0; i < Cluster.times(1) || bound.wantsMoreThan(i); i++) {
-            Member full = cluster.followers().get(i % 2);
+        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(5));
+        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+            ClusterMember full = cluster.followers().get(i % 2);
             cluster.fillDisk(full, NEARLY_FULL);
             cluster.awaitNoSpaceAlarm(full);
-            for (Member member : cluster.members()) {
-                try (SpaceUser client = new SpaceUser(member)) {
+            for (ClusterMember member : cluster.members()) {
+                try (DiskSpaceClient client = new DiskSpaceClient(member)) {
                     client.isRefusedSpace();
                     client.canRead();
                 }

@@ -2,9 +2,9 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
-import io.actd.multijvm.cluster.TimeBound;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DowntimeLimit;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class DiskSlowIT {
     private static final Duration SYNC = Duration.ofSeconds(2);
-    private static final Duration SAMPLE = Duration.ofSeconds(Cluster.times(6));
+    private static final Duration SAMPLE = Duration.ofSeconds(FaultCluster.times(6));
     private static final int TRIES = 3;
 
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // Until the leader hands over, only its own syncs and grants of leases are slow: it applies a grant after its own
     // sync,
@@ -28,10 +28,10 @@ class DiskSlowIT {
     @Test
     void leaderWhoseSyncsTakeTwoSeconds_handsOver_holdsUpNobodyElse_andNoLeaseIsLost() {
         Load load = cluster.start(3).load();
-        Member slow = cluster.followers().get(0);
+        ClusterMember slow = cluster.followers().get(0);
         slow.restartOnDiskThatMayBeSlow(SYNC);
         load.leasesMayEndLaterBy(SYNC.multipliedBy(2));
-        TimeBound bound = TimeBound.leadershipMovesWithin(Duration.ofSeconds(3));
+        DowntimeLimit bound = DowntimeLimit.leadershipMovesWithin(Duration.ofSeconds(3));
         double best = 0;
         for (int i = 0;
                 i < TRIES && (best < 0.25 || bound.wantsMoreThan(i));
@@ -43,7 +43,7 @@ class DiskSlowIT {
         bound.check();
     }
 
-    private double whileSlow(Load load, Member slow, TimeBound bound) {
+    private double whileSlow(Load load, ClusterMember slow, DowntimeLimit bound) {
         cluster.moveLeader(slow);
         double usual = load.writesPerSecond("DiskSlowIT, before", SAMPLE);
         long begin = System.nanoTime();

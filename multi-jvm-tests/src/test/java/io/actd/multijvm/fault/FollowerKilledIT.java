@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,13 +12,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class FollowerKilledIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     @Test
     void killedUnderLoad_isMissedByNobody_andCatchesUp() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
-            Member killed = cluster.followers().get(i % 2);
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            ClusterMember killed = cluster.followers().get(i % 2);
             killed.kill();
             load.awaitWrites(500);
             killed.restart();

@@ -1,6 +1,6 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,13 +11,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class LeaderMovedIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // thesis §3.10
     @Test
     void movedUnderLoad_againAndAgain_nothingIsLost() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(4); i++) {
+        for (int i = 0; i < FaultCluster.times(4); i++) {
             cluster.moveLeader(cluster.followers().get(i % 2));
             load.awaitWrites(100);
         }

@@ -2,9 +2,9 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
-import io.actd.multijvm.cluster.TimeBound;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DowntimeLimit;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -16,15 +16,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 class LeaderPartitionedIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record R2; raft §8
     @Test
     void cutOffBothWays_anotherTakesOver_andTheOldOneStepsDown() {
         Load load = cluster.start(3).load().probe();
-        TimeBound bound = TimeBound.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
-        for (int i = 0; i < Cluster.times(1) || bound.wantsMoreThan(i); i++) {
-            Member old = cluster.leader();
+        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
+        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+            ClusterMember old = cluster.leader();
             bound.measure(load, () -> cluster.partition(old));
             assertNotEquals(old, cluster.leader());
             cluster.heal();

@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,17 +12,17 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 class LeaseStormIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record L2, L6, L8, L9
     @Test
     void hundredsOfLeases_overAChangeOfLeader_endInTime() {
-        Load load = cluster.start(3).load().leaseStorm(Cluster.times(100));
+        Load load = cluster.start(3).load().leaseStorm(FaultCluster.times(100));
         load.awaitWrites(300);
-        Member killed = cluster.leader();
+        ClusterMember killed = cluster.leader();
         killed.kill();
         load.awaitWrites(100);
         killed.restart();
-        load.awaitLeasesEnded(Cluster.times(300));
+        load.awaitLeasesEnded(FaultCluster.times(300));
     }
 }

@@ -2,8 +2,8 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -15,15 +15,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class MajorityLostIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // spec LM-1: nothing is acknowledged without a majority
     @Test
     void twoOfThreeKilled_nothingIsWritten_untilTheyReturn() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
-            Member survivor = cluster.followers().get(0);
-            cluster.members().stream().filter(member -> member != survivor).forEach(Member::kill);
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            ClusterMember survivor = cluster.followers().get(0);
+            cluster.members().stream().filter(member -> member != survivor).forEach(ClusterMember::kill);
             assertTrue(load.standsStill(Duration.ofSeconds(3)));
             cluster.restartAll();
             load.awaitWrites(200);

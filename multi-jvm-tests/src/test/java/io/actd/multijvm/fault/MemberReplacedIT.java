@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,14 +12,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class MemberReplacedIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // the member is removed, wiped and added again; track record M5, W1
     @Test
     void wipedRemovedAndAddedAgain_isLevelWithTheOthers() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
-            Member replaced = cluster.followers().get(0);
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            ClusterMember replaced = cluster.followers().get(0);
             replaced.kill();
             load.awaitWrites(200);
             cluster.remove(replaced);

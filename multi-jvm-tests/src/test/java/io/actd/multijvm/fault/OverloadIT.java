@@ -2,9 +2,9 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
-import io.actd.multijvm.load.Pace;
+import io.actd.multijvm.load.LoadResult;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +27,7 @@ class OverloadIT {
     private static final int ROUNDS = 3;
 
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // The pace during the overload is only printed, because the sender takes processor time from the members.
     @Test
@@ -38,11 +38,11 @@ class OverloadIT {
         double meanwhile = 0;
         double after = 0;
         for (int i = 0; i < ROUNDS && after < GOODPUT; i++) {
-            Pace usual = load.flood(300, 10_000, VALUE_BYTES);
-            Pace peak = usual.faster(load.flood(3_000, 30_000, VALUE_BYTES));
-            Pace over = load.pour(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
+            LoadResult usual = load.flood(300, 10_000, VALUE_BYTES);
+            LoadResult peak = usual.faster(load.flood(3_000, 30_000, VALUE_BYTES));
+            LoadResult over = load.pour(TIMES_THE_PEAK * peak.perSecond(), OVERLOAD, VALUE_BYTES);
             assertTrue(over.answered() < over.sent(), "no overload: " + over);
-            Pace recovered = load.flood(300, 10_000, VALUE_BYTES);
+            LoadResult recovered = load.flood(300, 10_000, VALUE_BYTES);
             System.out.printf("peak %s; overload: %s; after it %s%n", peak, over, recovered);
             meanwhile = Math.max(meanwhile, over.of(peak));
             after = Math.max(after, recovered.of(usual));

@@ -1,6 +1,6 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,13 +11,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class PacketsLostIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // TCP sends lost packets again, after longer and longer pauses
     @Test
     void onePacketOfTenBetweenMembersIsLost_writesGoOn_andAllIsWellAfterwards() {
         Load load = cluster.onANetworkThatMayLosePackets().start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
+        for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.losePackets(10);
             load.awaitWrites(500);
             cluster.heal();

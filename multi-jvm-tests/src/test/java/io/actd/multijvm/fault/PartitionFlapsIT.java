@@ -1,6 +1,6 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -12,13 +12,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class PartitionFlapsIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // a network that comes and goes faster than an election
     @Test
     void leaderCutOffAndBackAgain_nothingIsLost_andWritesGoOnInBetween() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
+        for (int i = 0; i < FaultCluster.times(1); i++) {
             cluster.flap(4, Duration.ofMillis(400), cluster.leader());
             load.awaitWrites(100);
             cluster.flap(2, Duration.ofMillis(1500), cluster.leader());

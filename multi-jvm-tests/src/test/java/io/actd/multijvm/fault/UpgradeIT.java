@@ -1,9 +1,9 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
-import io.actd.multijvm.server.Target;
+import io.actd.multijvm.server.ServerUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,23 +13,23 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class UpgradeIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster().ofAnEarlierBuild();
+    final FaultCluster cluster = new FaultCluster().ofAnEarlierBuild();
 
     // spec OP-53
     @Test
     void memberByMember_underLoad_andBackAsLongAsOneIsOld() {
         Load load = cluster.start(3).load().jetcd(cluster.endpoints());
-        Member first = cluster.leader();
-        become(Target.ACTD, first, load);
+        ClusterMember first = cluster.leader();
+        become(ServerUnderTest.ACTD, first, load);
         cluster.moveLeader(first);
-        for (Member other : cluster.followers()) {
-            become(Target.ACTD, other, load);
-            become(Target.EARLIER_ACTD, other, load);
+        for (ClusterMember other : cluster.followers()) {
+            become(ServerUnderTest.ACTD, other, load);
+            become(ServerUnderTest.EARLIER_ACTD, other, load);
             cluster.moveLeader(other);
         }
-        for (Member other : cluster.members()) {
+        for (ClusterMember other : cluster.members()) {
             if (other != first) {
-                become(Target.ACTD, other, load);
+                become(ServerUnderTest.ACTD, other, load);
             }
         }
         cluster.awaitVersion("3.7.0");
@@ -39,7 +39,7 @@ class UpgradeIT {
         first.refusesToGoBack();
     }
 
-    private static void become(Target build, Member member, Load load) {
+    private static void become(ServerUnderTest build, ClusterMember member, Load load) {
         member.stop();
         load.awaitWrites(100);
         member.restartAs(build);

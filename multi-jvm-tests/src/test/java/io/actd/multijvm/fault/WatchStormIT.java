@@ -1,7 +1,7 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,18 +12,18 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("soak")
 class WatchStormIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record W1, W7, W13
     @Test
     void hundredWatches_whileAFollowerIsPausedAndTheLeaderDies_seeTheLogAndNothingElse() {
         Load load = cluster.start(3).load().watchStorm(99).awaitWrites(300);
-        for (int i = 0; i < Cluster.times(1); i++) {
-            Member slow = cluster.followers().get(0);
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            ClusterMember slow = cluster.followers().get(0);
             slow.pause();
             load.awaitWrites(300);
             slow.resume();
-            Member killed = cluster.leader();
+            ClusterMember killed = cluster.leader();
             killed.kill();
             load.awaitWrites(300);
             killed.restart();

@@ -2,8 +2,8 @@ package io.actd.multijvm.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.load.WatcherCrowd;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.ManyWatchers;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -17,13 +17,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class WatchersIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     // track record W12
     @Test
     void tenThousandWatchers_aThousandStopReading_allSeeEverythingOnce() {
         cluster.alone().start(3);
-        try (WatcherCrowd crowd = new WatcherCrowd(cluster.members(), 10_000, 1_000)) {
+        try (ManyWatchers crowd = new ManyWatchers(cluster.members(), 10_000, 1_000)) {
             crowd.putFor(Duration.ofSeconds(2));
             crowd.stopReading();
             crowd.putFor(Duration.ofSeconds(10));

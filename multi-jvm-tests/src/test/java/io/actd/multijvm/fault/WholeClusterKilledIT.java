@@ -1,6 +1,6 @@
 package io.actd.multijvm.fault;
 
-import io.actd.multijvm.cluster.Cluster;
+import io.actd.multijvm.cluster.FaultCluster;
 import io.actd.multijvm.load.Load;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -9,12 +9,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class WholeClusterKilledIT {
     @RegisterExtension
-    final Cluster cluster = new Cluster();
+    final FaultCluster cluster = new FaultCluster();
 
     @Test
     void allKilledAtOnce_startAgain_withEverythingAcknowledged() {
         Load load = cluster.start(3).load();
-        for (int i = 0; i < Cluster.times(1); i++) {
+        for (int i = 0; i < FaultCluster.times(1); i++) {
             load.awaitWrites(300);
             cluster.killAll();
             cluster.restartAll();

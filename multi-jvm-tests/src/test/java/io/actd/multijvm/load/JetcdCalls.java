@@ -24,10 +24,10 @@ final class JetcdCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Client jetcd;
-    private final Recording recording;
+    private final HistoryRecorder recording;
     private final int number;
 
-    JetcdCalls(Client jetcd, Recording recording) {
+    JetcdCalls(Client jetcd, HistoryRecorder recording) {
         this.jetcd = jetcd;
         this.recording = recording;
         this.number = recording.nextClient();
@@ -45,22 +45,22 @@ final class JetcdCalls {
                 put,
                 begin,
                 jetcd.getKVClient()
-                        .put(JetcdAnswers.sequence(put.getKey()), JetcdAnswers.sequence(put.getValue()), lease),
-                JetcdAnswers::of);
+                        .put(JetcdResponses.sequence(put.getKey()), JetcdResponses.sequence(put.getValue()), lease),
+                JetcdResponses::of);
     }
 
     /** Reads a key or a range, linearizable; false if there was no answer. */
     boolean read(RangeRequest read) {
         GetOption.Builder option = GetOption.builder();
         if (!read.getRangeEnd().isEmpty()) {
-            option.withRange(JetcdAnswers.sequence(read.getRangeEnd()));
+            option.withRange(JetcdResponses.sequence(read.getRangeEnd()));
         }
         long begin = System.nanoTime();
         return record(
                 read,
                 begin,
-                jetcd.getKVClient().get(JetcdAnswers.sequence(read.getKey()), option.build()),
-                JetcdAnswers::of);
+                jetcd.getKVClient().get(JetcdResponses.sequence(read.getKey()), option.build()),
+                JetcdResponses::of);
     }
 
     private <A> boolean record(

@@ -15,10 +15,10 @@ final class JetcdLeases {
 
     private final Lease jetcd;
     private final JetcdCalls calls;
-    private final Recording recording;
-    private final LeaseBook book;
+    private final HistoryRecorder recording;
+    private final LeaseRecorder book;
 
-    JetcdLeases(Lease jetcd, JetcdCalls calls, Recording recording, LeaseBook book) {
+    JetcdLeases(Lease jetcd, JetcdCalls calls, HistoryRecorder recording, LeaseRecorder book) {
         this.jetcd = jetcd;
         this.calls = calls;
         this.recording = recording;
@@ -31,7 +31,7 @@ final class JetcdLeases {
             long sent = System.nanoTime();
             long lease = JetcdCalls.soon(jetcd.grant(TTL_SECONDS)).getID();
             recording.granted(lease); // it has no key yet
-            book.note(LeaseLife.granted(lease, TTL_SECONDS, sent, System.nanoTime()));
+            book.note(LeaseObservations.granted(lease, TTL_SECONDS, sent, System.nanoTime()));
             calls.put(keyOf(lease));
             for (int i = 0; i < RENEWALS; i++) {
                 pause.run();
@@ -44,14 +44,14 @@ final class JetcdLeases {
 
     private PutRequest keyOf(long lease) {
         return PutRequest.newBuilder()
-                .setKey(LeaseBook.key(lease))
+                .setKey(LeaseRecorder.key(lease))
                 .setValue(ByteString.copyFromUtf8("held by " + calls.number() + " as " + lease))
                 .setLease(lease)
                 .build();
     }
 
     private void renew(long lease) {
-        LeaseLife life = book.life(lease);
+        LeaseObservations life = book.life(lease);
         if (life.isRefused()) {
             return;
         }

@@ -22,12 +22,12 @@ final class LeaseHolder {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
     private static final long IDS_PER_CLIENT = 1_000_000;
 
-    private final Client client;
-    private final LeaseBook book;
+    private final RecordingClient client;
+    private final LeaseRecorder book;
     private final BooleanSupplier ended;
     private long next;
 
-    LeaseHolder(Client client, LeaseBook book, BooleanSupplier ended) {
+    LeaseHolder(RecordingClient client, LeaseRecorder book, BooleanSupplier ended) {
         this.client = client;
         this.book = book;
         this.ended = ended;
@@ -65,7 +65,7 @@ final class LeaseHolder {
 
     private void putKey(long lease) {
         PutRequest put = PutRequest.newBuilder()
-                .setKey(LeaseBook.key(lease))
+                .setKey(LeaseRecorder.key(lease))
                 .setValue(ByteString.copyFromUtf8("held by " + client.number() + " as " + lease))
                 .setLease(lease)
                 .build();
@@ -85,7 +85,7 @@ final class LeaseHolder {
                                     .setID(lease)
                                     .setTTL(ttlSeconds)
                                     .build());
-            book.note(LeaseLife.granted(lease, ttlSeconds, sent, System.nanoTime()));
+            book.note(LeaseObservations.granted(lease, ttlSeconds, sent, System.nanoTime()));
             return true;
         } catch (StatusRuntimeException unknownAndNeverUsed) {
             return false;
@@ -93,7 +93,7 @@ final class LeaseHolder {
     }
 
     private void renew(long lease) {
-        LeaseLife life = book.life(lease);
+        LeaseObservations life = book.life(lease);
         if (life.isRefused()) {
             return;
         }

@@ -1,10 +1,8 @@
 package io.actd.multijvm.load;
 
 import com.google.protobuf.ByteString;
-import io.actd.testkit.check.History;
-import io.actd.testkit.check.Reigns;
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.server.Target;
+import io.actd.multijvm.server.ServerUnderTest;
 import io.actd.protocol.api.KVGrpc;
 import io.actd.protocol.api.LeaseGrpc;
 import io.actd.protocol.api.LeaseRevokeRequest;
@@ -12,6 +10,8 @@ import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.WatchCreateRequest;
 import io.actd.protocol.api.WatchCreateRequest.FilterType;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.LeaderTerms;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The clients of a story. Writers, lease holders, some watchers and a compactor go to another member when a call fails. Each
  * member also has its own reader and watcher.
  *
- * <p>The clients run until {@link #finish}. Then {@link Verdict} checks their answers.
+ * <p>The clients run until {@link #finish}. Then {@link HistoryVerifier} checks their answers.
  */
 public final class Load {
     private static final int WRITERS = 3;
@@ -36,37 +36,37 @@ public final class Load {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration BULK_PATIENCE = Duration.ofMinutes(5);
 
-    private final List<Server> servers;
+    private final List<ServerEndpoint> servers;
     private final SplittableRandom random;
-    private final Recording recording;
-    private final LeaseBook leases = new LeaseBook();
-    private final Watches watches;
+    private final HistoryRecorder recording;
+    private final LeaseRecorder leases = new LeaseRecorder();
+    private final WatchLoad watches;
     private final List<Thread> clients = new ArrayList<>();
     private final List<Thread> bulk = new ArrayList<>();
-    private final Compactor compactor;
-    private volatile @Nullable JetcdParty jetcd;
+    private final CompactingClient compactor;
+    private volatile @Nullable JetcdApplication jetcd;
     private Duration leaseDelay = Duration.ZERO;
     private volatile boolean clientsEnd;
     private long endNanos; // when the last watch ended
 
-    private Load(List<? extends Server> servers, Recording recording, long seed) {
+    private Load(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
         this.servers = List.copyOf(servers);
         this.recording = recording;
         this.random = new SplittableRandom(seed);
-        this.watches = new Watches(recording.logged(), leases::saw);
-        Client client = new Client(recording.nextClient(), this.servers, 0, recording);
-        this.compactor = new Compactor(client, random.split(), this::seen);
+        this.watches = new WatchLoad(recording.logged(), leases::saw);
+        RecordingClient client = new RecordingClient(recording.nextClient(), this.servers, 0, recording);
+        this.compactor = new CompactingClient(client, random.split(), this::seen);
     }
 
     /** Starts the usual clients of these members and records their calls. */
-    public static Load start(List<? extends Server> servers, Recording recording, long seed) {
+    public static Load start(List<? extends ServerEndpoint> servers, HistoryRecorder recording, long seed) {
         Load load = new Load(servers, recording, seed);
-        load.watches.add(load.servers, Watches.everything());
-        for (Server server : load.servers) {
-            load.watches.add(List.of(server), Watches.everything().setPrevKv(true));
+        load.watches.add(load.servers, WatchLoad.everything());
+        for (ServerEndpoint server : load.servers) {
+            load.watches.add(List.of(server), WatchLoad.everything().setPrevKv(true));
             load.reader(server);
         }
-        WatchCreateRequest.Builder noted = Watches.everything().setProgressNotify(true);
+        WatchCreateRequest.Builder noted = WatchLoad.everything().setProgressNotify(true);
         load.watches.add(load.servers, noted.clone().addFilters(FilterType.NOPUT));
         load.watches.add(load.servers.reversed(), noted.setPrevKv(true).addFilters(FilterType.NODELETE));
         load.start("compactor", load.compactor.client(), () -> load.compactor.step(() -> load.clientsEnd));
@@ -80,7 +80,7 @@ public final class Load {
     }
 
     private void writer(int first) {
-        Client client = new Client(recording.nextClient(), servers, first, recording);
+        RecordingClient client = new RecordingClient(recording.nextClient(), servers, first, recording);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("writer", client, () -> switch (requests.choose(16)) {
             case 0 ->
@@ -92,13 +92,14 @@ public final class Load {
                 client.call(KVGrpc.getTxnMethod(), requests.txn(seen())).isKnown();
             // etcd 3.4 repeats a revocation after some crashes (compare track
             // record D8), so only actd is tested with them.
-            case 9 -> Target.underTest() != Target.ACTD || revokeAndGrantAgain(client, requests.revoke());
+            case 9 ->
+                ServerUnderTest.underTest() != ServerUnderTest.ACTD || revokeAndGrantAgain(client, requests.revoke());
             default -> client.call(KVGrpc.getPutMethod(), requests.put()).isKnown();
         });
     }
 
     /** Revokes a lease and grants it again. Another client may do the same at once. Grants change no revision: not recorded. */
-    private static boolean revokeAndGrantAgain(Client client, LeaseRevokeRequest revoke) {
+    private static boolean revokeAndGrantAgain(RecordingClient client, LeaseRevokeRequest revoke) {
         if (!client.call(LeaseGrpc.getLeaseRevokeMethod(), revoke).isKnown()) {
             return false;
         }
@@ -110,8 +111,8 @@ public final class Load {
         }
     }
 
-    private void reader(Server server) {
-        Client client = new Client(recording.nextClient(), List.of(server), 0, recording);
+    private void reader(ServerEndpoint server) {
+        RecordingClient client = new RecordingClient(recording.nextClient(), List.of(server), 0, recording);
         RandomRequests requests = new RandomRequests(client.number(), random.split());
         start("reader", client, () -> switch (requests.choose(8)) {
             case 0 -> client.call(KVGrpc.getRangeMethod(), requests.all(false)).isKnown();
@@ -125,16 +126,16 @@ public final class Load {
     }
 
     private void leaseHolder(int first) {
-        Client client = new Client(recording.nextClient(), servers, first, recording);
+        RecordingClient client = new RecordingClient(recording.nextClient(), servers, first, recording);
         LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsEnd);
         start("lease holder", client, holder::liveOnce);
     }
 
     /** Adds a program that uses jetcd to write, read, watch all keys and hold leases. */
     public Load jetcd(List<URI> endpoints) {
-        JetcdParty party;
+        JetcdApplication party;
         synchronized (compactor) { // no compaction until jetcd's watch exists
-            party = new JetcdParty(endpoints, recording, () -> clientsEnd);
+            party = new JetcdApplication(endpoints, recording, () -> clientsEnd);
             jetcd = party;
         }
         clients.addAll(party.start(random.split(), leases));
@@ -144,7 +145,7 @@ public final class Load {
 
     /** Waits for this many further writes of jetcd. */
     public Load awaitJetcd(int writes) {
-        JetcdParty party = jetcd;
+        JetcdApplication party = jetcd;
         if (party == null) {
             throw new IllegalStateException("there is no jetcd");
         }
@@ -154,10 +155,11 @@ public final class Load {
 
     /** Keeps this many random requests in flight at each member until the end. */
     public Load crowd(int inFlight) {
-        for (Server server : servers) {
+        for (ServerEndpoint server : servers) {
             int client = recording.nextClient();
             RandomRequests requests = new RandomRequests(client, random.split());
-            Flood flood = new Flood(inFlight, number -> requests.any(seen()), new Tally(recording, client));
+            ConcurrentLoad flood =
+                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recording, client));
             clients.add(Thread.ofPlatform()
                     .daemon()
                     .name("crowd " + client)
@@ -172,7 +174,8 @@ public final class Load {
      */
     public Load probe() {
         int client = recording.nextClient();
-        Flood flood = new Flood(0, Flood.puts("probe " + client, 1, 0), new Tally(recording, client));
+        ConcurrentLoad flood = new ConcurrentLoad(
+                0, ConcurrentLoad.puts("probe " + client, 1, 0), new LoadCounters(recording, client));
         clients.add(Thread.ofPlatform()
                 .daemon()
                 .name("probe " + client)
@@ -193,7 +196,7 @@ public final class Load {
     /** Begins to grant this many leases at each member. No client renews them. */
     public Load leaseStorm(int atEach) {
         for (int i = 0; i < servers.size(); i++) {
-            Client client = new Client(recording.nextClient(), servers, i, recording);
+            RecordingClient client = new RecordingClient(recording.nextClient(), servers, i, recording);
             LeaseHolder holder = new LeaseHolder(client, leases, () -> clientsEnd);
             clients.add(Thread.ofPlatform().daemon().name("lease storm " + i).start(() -> holder.leave(atEach)));
         }
@@ -217,31 +220,35 @@ public final class Load {
     }
 
     /** Puts values as fast as possible with this many requests in flight; returns when all are answered or have failed. */
-    public Pace flood(int inFlight, int howMany, int valueBytes) {
+    public LoadResult flood(int inFlight, int howMany, int valueBytes) {
         int client = recording.nextClient();
-        Tally tally = new Tally(recording, client);
+        LoadCounters tally = new LoadCounters(recording, client);
         long begin = System.nanoTime();
-        new Flood(inFlight / servers.size() + 1, Flood.puts("flood " + client, FLOOD_KEYS, valueBytes), tally)
+        new ConcurrentLoad(
+                        inFlight / servers.size() + 1,
+                        ConcurrentLoad.puts("flood " + client, FLOOD_KEYS, valueBytes),
+                        tally)
                 .run(servers, howMany);
         return tally.pace(howMany, System.nanoTime() - begin);
     }
 
     /** Puts this many values a second without waiting for answers; returns when all are answered or have failed. */
-    public Pace pour(double perSecond, Duration time, int valueBytes) {
+    public LoadResult pour(double perSecond, Duration time, int valueBytes) {
         int client = recording.nextClient();
-        Tally tally = new Tally(recording, client);
+        LoadCounters tally = new LoadCounters(recording, client);
         long begin = System.nanoTime();
-        int sent = new Flood(0, Flood.puts("flood " + client, FLOOD_KEYS, valueBytes), tally)
+        int sent = new ConcurrentLoad(0, ConcurrentLoad.puts("flood " + client, FLOOD_KEYS, valueBytes), tally)
                 .pour(servers, (int) perSecond, () -> System.nanoTime() - begin > time.toNanos());
         return tally.pace(sent, System.nanoTime() - begin);
     }
 
     /** Begins to send random requests to each member as fast as possible, with this many in flight. */
     public Load bulk(int inFlight, int atEach) {
-        for (Server server : servers) {
+        for (ServerEndpoint server : servers) {
             int client = recording.nextClient();
             RandomRequests requests = new RandomRequests(client, random.split());
-            Flood flood = new Flood(inFlight, number -> requests.any(seen()), new Tally(recording, client));
+            ConcurrentLoad flood =
+                    new ConcurrentLoad(inFlight, number -> requests.any(seen()), new LoadCounters(recording, client));
             bulk.add(Thread.ofPlatform()
                     .daemon()
                     .name("bulk " + client)
@@ -256,7 +263,7 @@ public final class Load {
         return this;
     }
 
-    private void start(String what, Client client, BooleanSupplier step) {
+    private void start(String what, RecordingClient client, BooleanSupplier step) {
         clients.add(Thread.ofPlatform()
                 .daemon()
                 .name(what + " " + client.number())
@@ -294,7 +301,7 @@ public final class Load {
 
     /** The time from that moment to the first write acknowledged by a new leader. */
     public Duration untilAnotherLed(long nanos) {
-        return Duration.ofNanos(new Reigns(recording.ofThisStory()).firstSeenAfter(nanos) - nanos);
+        return Duration.ofNanos(new LeaderTerms(recording.ofThisStory()).firstSeenAfter(nanos) - nanos);
     }
 
     /** Waits this long, and returns whether no write that began in this time was acknowledged. */
@@ -306,13 +313,13 @@ public final class Load {
     }
 
     /** The recorded calls of all clients. */
-    public Recording recording() {
+    public HistoryRecorder recording() {
         return recording;
     }
 
     /** The revision up to which the recorded log and jetcd's watch have all events. */
     private long seen() {
-        JetcdParty party = jetcd;
+        JetcdApplication party = jetcd;
         return party == null ? watches.seen() : Math.min(watches.seen(), party.lastRevision());
     }
 
@@ -321,14 +328,14 @@ public final class Load {
         return endNanos;
     }
 
-    LeaseBook leases() {
+    LeaseRecorder leases() {
         return leases;
     }
 
     /** Ends all clients, makes a last put at each member, and waits until every watch has shown it. */
     public History finish() {
         awaitBulk();
-        JetcdParty party = jetcd;
+        JetcdApplication party = jetcd;
         if (party != null) {
             party.awaitWrites(1); // jetcd must be able to write again after all faults
         }
@@ -351,15 +358,16 @@ public final class Load {
 
     /** Describes wrong events that jetcd delivered. */
     List<String> problemsOfJetcd(List<Event> log) {
-        JetcdParty party = jetcd;
+        JetcdApplication party = jetcd;
         return party == null ? List.of() : party.problems(log);
     }
 
     private long putAtEveryMember() {
-        for (Server server : servers) {
-            try (Client client = new Client(recording.nextClient(), List.of(server), 0, recording)) {
+        for (ServerEndpoint server : servers) {
+            try (RecordingClient client = new RecordingClient(recording.nextClient(), List.of(server), 0, recording)) {
                 Await.until("a put goes through at " + server.identity(), PATIENCE, () -> {
-                    boolean done = client.call(KVGrpc.getPutMethod(), lastWords(client.number())) == Outcome.ANSWERED;
+                    boolean done =
+                            client.call(KVGrpc.getPutMethod(), lastWords(client.number())) == CallOutcome.ANSWERED;
                     if (!done) {
                         client.moveOn();
                     }

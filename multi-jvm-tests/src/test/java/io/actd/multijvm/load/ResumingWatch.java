@@ -1,7 +1,5 @@
 package io.actd.multijvm.load;
 
-import io.actd.testkit.check.History;
-import io.actd.testkit.check.KeyRange;
 import io.actd.multijvm.client.Await;
 import io.actd.multijvm.client.EtcdClient;
 import io.actd.protocol.api.WatchCreateRequest;
@@ -10,6 +8,8 @@ import io.actd.protocol.api.WatchGrpc;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.KeyRange;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -30,7 +30,7 @@ final class ResumingWatch {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
-    private final List<? extends Server> servers;
+    private final List<? extends ServerEndpoint> servers;
     private final WatchCreateRequest wanted;
     private final Consumer<Event> onEvent;
     private final List<Attempt> attempts = new ArrayList<>(); // guarded by itself
@@ -41,7 +41,7 @@ final class ResumingWatch {
      *
      * @param wanted the request, which must have a start revision
      */
-    ResumingWatch(List<? extends Server> servers, WatchCreateRequest wanted, Consumer<Event> onEvent) {
+    ResumingWatch(List<? extends ServerEndpoint> servers, WatchCreateRequest wanted, Consumer<Event> onEvent) {
         this.servers = servers;
         this.wanted = wanted;
         this.lastRevision = wanted.getStartRevision() - 1;
@@ -78,7 +78,7 @@ final class ResumingWatch {
                 .orElse(1);
         Await.until(
                 "revision " + last + " on a watch of " + wanted.getKey().toStringUtf8() + " at "
-                        + servers.stream().map(Server::identity).toList(),
+                        + servers.stream().map(ServerEndpoint::identity).toList(),
                 patience,
                 () -> lastRevision >= last);
     }

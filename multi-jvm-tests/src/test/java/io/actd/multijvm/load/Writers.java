@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Writers implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final List<? extends Server> servers;
+    private final List<? extends ServerEndpoint> servers;
     private final List<Thread> threads = new ArrayList<>();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicInteger failed = new AtomicInteger();
@@ -29,7 +29,7 @@ public final class Writers implements AutoCloseable {
     private volatile boolean ended;
 
     /** Starts this many writers. */
-    public Writers(int howMany, List<? extends Server> servers) {
+    public Writers(int howMany, List<? extends ServerEndpoint> servers) {
         this.servers = List.copyOf(servers);
         for (int i = 0; i < howMany; i++) {
             int number = i;

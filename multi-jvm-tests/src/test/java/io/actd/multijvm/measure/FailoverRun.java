@@ -1,9 +1,9 @@
 package io.actd.multijvm.measure;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
-import io.actd.multijvm.report.Counts;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.report.TestCounters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,20 +60,20 @@ public final class FailoverRun implements Runnable {
 
     @Override
     public void run() {
-        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
-            Figures pauses = kill(cluster, kills);
+        try (FaultCluster cluster = new FaultCluster().direct().start(3, memberFlags.toArray(String[]::new))) {
+            LatencySeries pauses = kill(cluster, kills);
             System.out.println("SIGKILL of the leader to the first acknowledged put: " + pauses);
-            Counts.add("killed", kills);
+            TestCounters.add("killed", kills);
             System.out.println(
                     "longest time without an acknowledgement in a transfer: " + transfer(cluster, transfers));
         }
     }
 
-    private static Figures kill(Cluster cluster, int kills) {
+    private static LatencySeries kill(FaultCluster cluster, int kills) {
         List<Long> nanos = new ArrayList<>();
         for (int i = 0; i < kills; i++) {
-            Member leader = cluster.leader();
-            try (Probe probe = Probe.start(cluster.followers(), KILL_PERIOD)) {
+            ClusterMember leader = cluster.leader();
+            try (WriteProbe probe = WriteProbe.start(cluster.followers(), KILL_PERIOD)) {
                 probe.awaitMore(STEADY);
                 long killed = System.nanoTime();
                 leader.kill();
@@ -85,14 +85,14 @@ public final class FailoverRun implements Runnable {
             leader.restart();
             awaitLevel(leader);
         }
-        return Figures.ofNanos(nanos);
+        return LatencySeries.ofNanos(nanos);
     }
 
-    private static Figures transfer(Cluster cluster, int transfers) {
+    private static LatencySeries transfer(FaultCluster cluster, int transfers) {
         List<Long> nanos = new ArrayList<>();
         for (int i = 0; i < transfers; i++) {
-            Member to = cluster.followers().get(i % 2);
-            try (Probe probe = Probe.start(cluster.members(), TRANSFER_PERIOD)) {
+            ClusterMember to = cluster.followers().get(i % 2);
+            try (WriteProbe probe = WriteProbe.start(cluster.members(), TRANSFER_PERIOD)) {
                 probe.awaitMore(WARM); // the member killed last may have only just started
                 long begin = System.nanoTime();
                 cluster.moveLeader(to);
@@ -103,18 +103,18 @@ public final class FailoverRun implements Runnable {
             System.out.printf("transfer %d to %s: %.1f ms%n", i + 1, to, nanos.get(i) / 1e6);
             explain(cluster, nanos.get(i), LONGEST_TRANSFER_MILLIS);
         }
-        return Figures.ofNanos(nanos);
+        return LatencySeries.ofNanos(nanos);
     }
 
     /** Prints the last log lines of the members after a pause that was too long. */
-    private static void explain(Cluster cluster, long nanos, double longestMillis) {
+    private static void explain(FaultCluster cluster, long nanos, double longestMillis) {
         if (nanos > longestMillis * 1e6) {
             cluster.members().forEach(member -> System.out.println(member + ":\n" + member.told(LAST_LINES)));
         }
     }
 
     /** Waits until the member answers a linearizable read, so that all three members are up at the next kill. */
-    private static void awaitLevel(Member member) {
+    private static void awaitLevel(ClusterMember member) {
         Await.seldom(member + " is level", PATIENCE, () -> member.read("probe"));
     }
 }

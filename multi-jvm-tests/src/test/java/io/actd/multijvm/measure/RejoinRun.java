@@ -1,9 +1,9 @@
 package io.actd.multijvm.measure;
 
 import io.actd.multijvm.client.Await;
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.cluster.Member;
-import io.actd.multijvm.load.Flood;
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.ConcurrentLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,18 +72,18 @@ public final class RejoinRun implements Runnable {
     @Override
     public void run() {
         memberFlags.add(QUOTA);
-        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new))) {
+        try (FaultCluster cluster = new FaultCluster().direct().start(3, memberFlags.toArray(String[]::new))) {
             if (entries > 0) {
-                Member follower = cluster.followers().get(0);
+                ClusterMember follower = cluster.followers().get(0);
                 follower.kill();
-                Flood.fill(cluster.leader(), entries, ENTRY_BYTES);
+                ConcurrentLoad.fill(cluster.leader(), entries, ENTRY_BYTES);
                 measure("follower that missed " + entries + " entries", Duration.ofSeconds(10), cluster, () -> {
                     follower.launch();
                     return follower;
                 });
             }
             if (mebibytes > 0) {
-                Flood.fill(cluster.leader(), (int) (((long) mebibytes << 20) / VALUE_BYTES), VALUE_BYTES);
+                ConcurrentLoad.fill(cluster.leader(), (int) (((long) mebibytes << 20) / VALUE_BYTES), VALUE_BYTES);
                 measure(
                         "new member of a store of " + mebibytes + " MiB",
                         Duration.ofSeconds(60),
@@ -93,15 +93,15 @@ public final class RejoinRun implements Runnable {
         }
     }
 
-    private static void measure(String what, Duration limit, Cluster cluster, Supplier<Member> begin) {
-        Member leader = cluster.leader();
-        try (Probe probe = Probe.start(List.of(leader), PERIOD)) {
+    private static void measure(String what, Duration limit, FaultCluster cluster, Supplier<ClusterMember> begin) {
+        ClusterMember leader = cluster.leader();
+        try (WriteProbe probe = WriteProbe.start(List.of(leader), PERIOD)) {
             probe.awaitMore(SETTLED); // the store may still be compacting the earlier writes
             long quiet = System.nanoTime();
             Await.until("quiet seconds", PATIENCE, () -> System.nanoTime() > quiet + BEFORE.toNanos());
             leader.put("marker", what);
             long start = System.nanoTime();
-            Member member = begin.get();
+            ClusterMember member = begin.get();
             Transfer transfer = new Transfer(member);
             Await.seldom(member + " is level", PATIENCE, () -> {
                 transfer.look();
@@ -110,8 +110,8 @@ public final class RejoinRun implements Runnable {
             });
             long level = System.nanoTime();
             System.out.printf(Locale.ROOT, "%s: level after %.1f s%n", what, (level - start) / 1e9);
-            Figures before = probe.latencies(quiet, start);
-            Figures sending = probe.latencies(transfer.begun, transfer.ended);
+            LatencySeries before = probe.latencies(quiet, start);
+            LatencySeries sending = probe.latencies(transfer.begun, transfer.ended);
             System.out.println("  put at the leader before: " + before);
             System.out.println("    while the member starts: " + probe.latencies(start, transfer.begun));
             System.out.println("    while it is sent the store: " + sending);
@@ -124,11 +124,11 @@ public final class RejoinRun implements Runnable {
 
     /** The begin and the end of the store's transfer to a member, by its log. actd and etcd log the same words. */
     private static final class Transfer {
-        private final Member member;
+        private final ClusterMember member;
         private long begun = Long.MAX_VALUE;
         private long ended = Long.MAX_VALUE;
 
-        Transfer(Member member) {
+        Transfer(ClusterMember member) {
             this.member = member;
         }
 

@@ -1,8 +1,8 @@
 package io.actd.multijvm.measure;
 
-import io.actd.multijvm.cluster.Cluster;
-import io.actd.multijvm.load.Flood;
-import io.actd.multijvm.load.WatcherCrowd;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.ConcurrentLoad;
+import io.actd.multijvm.load.ManyWatchers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,16 +59,16 @@ public final class WatchersRun implements Runnable {
 
     @Override
     public void run() {
-        try (Cluster cluster = new Cluster().direct().start(3, memberFlags.toArray(String[]::new));
-                WatcherCrowd crowd = new WatcherCrowd(cluster.members(), watchers, stopping)) {
+        try (FaultCluster cluster = new FaultCluster().direct().start(3, memberFlags.toArray(String[]::new));
+                ManyWatchers crowd = new ManyWatchers(cluster.members(), watchers, stopping)) {
             flood(cluster); // warms up the JVMs
             flood(cluster);
             crowd.putFor(USUAL);
-            System.out.println("everybody reads: " + Figures.ofNanos(crowd.takeLags()));
+            System.out.println("everybody reads: " + LatencySeries.ofNanos(crowd.takeLags()));
             double usual = flood(cluster);
             crowd.stopReading();
             crowd.putFor(Duration.ofSeconds(seconds));
-            Figures lags = Figures.ofNanos(crowd.takeLags());
+            LatencySeries lags = LatencySeries.ofNanos(crowd.takeLags());
             System.out.println(stopping + " do not: " + lags);
             double meanwhile = flood(cluster);
             System.out.printf(
@@ -89,11 +89,11 @@ public final class WatchersRun implements Runnable {
     }
 
     /** Puts keys without watchers in several series; returns the median of the puts a second. */
-    private static double flood(Cluster cluster) {
+    private static double flood(FaultCluster cluster) {
         double[] paces = new double[FLOODS];
         for (int i = 0; i < FLOODS; i++) {
             long begun = System.nanoTime();
-            Flood.fill(cluster.leader(), PUTS, VALUE_BYTES);
+            ConcurrentLoad.fill(cluster.leader(), PUTS, VALUE_BYTES);
             paces[i] = PUTS * 1e9 / (System.nanoTime() - begun);
         }
         Arrays.sort(paces);

@@ -42,7 +42,7 @@ public final class Members {
     }
 
     private static Members launch(Servers servers, Map<String, String> environment, int size, String... flags) {
-        return new Members(servers.configureCluster(Target.underTest(), size, flags).stream()
+        return new Members(servers.configureCluster(ServerUnderTest.underTest(), size, flags).stream()
                 .map(config -> servers.launch(config.withEnvironment(environment)))
                 .toList());
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param launcher words before the command, such as {@code nice}
  */
 public record ServerConfig(
-        Target target,
+        ServerUnderTest target,
         String name,
         String initialCluster,
         Path dataDir,
@@ -33,7 +33,7 @@ public record ServerConfig(
     public record Address(String host, int clientPort, int peerPort, int advertisedPeerPort) {}
 
     /** A server on free ports. */
-    public static ServerConfig onFreePorts(Target target, Path dataDir, String... extraFlags) {
+    public static ServerConfig onFreePorts(ServerUnderTest target, Path dataDir, String... extraFlags) {
         int[] ports = Ports.free(2);
         Address address = new Address("127.0.0.1", ports[0], ports[1], ports[1]);
         return new ServerConfig(target, "default", "", dataDir, address, List.of(extraFlags), Map.of(), List.of());
@@ -55,7 +55,7 @@ public record ServerConfig(
     }
 
     /** The same server, run by another program on the same data. */
-    public ServerConfig as(Target other) {
+    public ServerConfig as(ServerUnderTest other) {
         return new ServerConfig(other, name, initialCluster, dataDir, address, extraFlags, environment, launcher);
     }
 

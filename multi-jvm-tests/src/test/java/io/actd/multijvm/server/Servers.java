@@ -33,21 +33,21 @@ public final class Servers
 
     /** Starts a fresh server of the program under test and waits until it is ready. */
     public ServerProcess start(String... extraFlags) {
-        return start(Target.underTest(), extraFlags);
+        return start(ServerUnderTest.underTest(), extraFlags);
     }
 
     /** Starts a fresh server of the given program and waits until it is ready. */
-    public ServerProcess start(Target target, String... extraFlags) {
+    public ServerProcess start(ServerUnderTest target, String... extraFlags) {
         return launch(configure(target, extraFlags)).awaitReady();
     }
 
     /** The settings of a server with a new directory and free ports. */
-    public ServerConfig configure(Target target, String... extraFlags) {
+    public ServerConfig configure(ServerUnderTest target, String... extraFlags) {
         return ServerConfig.onFreePorts(target, newDirectory().resolve("data"), extraFlags);
     }
 
     /** The settings of a new cluster of members {@code m1}, {@code m2}… */
-    public List<ServerConfig> configureCluster(Target target, int size, String... flags) {
+    public List<ServerConfig> configureCluster(ServerUnderTest target, int size, String... flags) {
         var configs = IntStream.rangeClosed(1, size)
                 .mapToObj(i -> configure(target).in("", "m" + i))
                 .toList();

@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ public record DiscoveryFlags(
         Optional<File> authority,
         Optional<String> user,
         String password) {
-    static Optional<DiscoveryFlags> of(Settings settings) {
+    static Optional<DiscoveryFlags> of(FlagValues settings) {
         if (settings.text("discovery-endpoints").isEmpty()) return Optional.empty();
         var certificate = settings.optional("discovery-cert").map(File::new);
         var authority = settings.optional("discovery-cacert").map(File::new);

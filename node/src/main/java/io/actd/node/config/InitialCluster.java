@@ -1,12 +1,12 @@
 package io.actd.node.config;
 
-import io.actd.persistence.identity.Marker;
-import io.actd.actors.bootstrap.RunningCluster;
+import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
-import io.actd.protocol.api.Member;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.api.Member;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -61,14 +61,14 @@ public final class InitialCluster {
 
     private void checkAdvertised(List<Url> own) throws ConfigException {
         var advertised = config.places().advertisedPeers();
-        if (new HashSet<>(Identity.texts(own)).equals(new HashSet<>(Identity.texts(advertised)))) return;
+        if (new HashSet<>(MemberIdentity.texts(own)).equals(new HashSet<>(MemberIdentity.texts(advertised)))) return;
         try {
             var inCluster = Hosts.resolved(own);
             var told = Hosts.resolved(advertised);
             if (inCluster.equals(told)) return;
             var missing = new HashSet<>(inCluster);
             missing.removeAll(told);
-            var toldText = String.join(",", Identity.texts(advertised));
+            var toldText = String.join(",", MemberIdentity.texts(advertised));
             var ownText = own.stream().map(u -> config.name() + "=" + u).collect(Collectors.joining(","));
             throw new ConfigException(
                     missing.isEmpty()
@@ -87,7 +87,7 @@ public final class InitialCluster {
      *
      * @throws ConfigException if the flags name several members, and the restore lacks one of them or was made for another of them
      */
-    public static void checkRestored(NodeConfig config, Marker.Members restored) throws ConfigException {
+    public static void checkRestored(NodeConfig config, MarkerFile.Members restored) throws ConfigException {
         var flags = new InitialCluster(config);
         if (flags.urlsByName.size() < 2 || config.founding().forceNew()) return;
         var own = flags.urlsByName.getOrDefault(config.name(), config.places().advertisedPeers());
@@ -98,7 +98,7 @@ public final class InitialCluster {
         throw new ConfigException(config.dataDir() + " was restored as member " + restored.self() + " of the cluster "
                 + restored.initialCluster() + ", but the flags start member " + config.name() + " of " + flags
                 + ". Restore again into an empty directory with --name=" + config.name() + " --initial-cluster=" + flags
-                + " --initial-advertise-peer-urls=" + String.join(",", Identity.texts(own))
+                + " --initial-advertise-peer-urls=" + String.join(",", MemberIdentity.texts(own))
                 + " --initial-cluster-token=" + config.founding().token());
     }
 
@@ -123,23 +123,23 @@ public final class InitialCluster {
     }
 
     /** This member as one of the founders; every founder computes the same ids (spec OP-38). */
-    public Identity founded() {
+    public MemberIdentity founded() {
         var all = founders();
         var own = all.stream()
                 .filter(member -> member.getName().equals(config.name()))
                 .findFirst()
                 .orElseThrow();
         var self = own.toBuilder()
-                .addAllClientURLs(Identity.texts(config.places().advertisedClients()))
+                .addAllClientURLs(MemberIdentity.texts(config.places().advertisedClients()))
                 .build();
         var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.FOUND;
-        return new Identity(
+        return new MemberIdentity(
                 self, MemberIds.cluster(all.stream().map(Member::getID).toList()), start, all);
     }
 
     private List<Member> founders() {
         return urlsByName.entrySet().stream()
-                .map(member -> founder(member.getKey(), Identity.texts(member.getValue())))
+                .map(member -> founder(member.getKey(), MemberIdentity.texts(member.getValue())))
                 .sorted((a, b) -> Long.compareUnsigned(a.getID(), b.getID()))
                 .toList();
     }
@@ -158,7 +158,7 @@ public final class InitialCluster {
      *
      * @throws ConfigException if the cluster has other members than these
      */
-    public Identity joined(RunningCluster running) throws ConfigException {
+    public MemberIdentity joined(ClusterDescription running) throws ConfigException {
         if (running.members().size() != urlsByName.size()) {
             throw new ConfigException("error validating peerURLs " + running + ": member count is unequal");
         }
@@ -186,7 +186,7 @@ public final class InitialCluster {
      * The member of a running cluster whose peer URLs {@code --initial-cluster} gives for this member's name; null if there is
      * none.
      */
-    public @Nullable Member self(RunningCluster running) {
+    public @Nullable Member self(ClusterDescription running) {
         var own = urlsByName.getOrDefault(config.name(), List.of());
         return running.members().stream()
                 .filter(member -> samePlaces(member.getPeerURLsList(), own))
@@ -195,9 +195,9 @@ public final class InitialCluster {
     }
 
     /** This process as that member of a running cluster, with an empty log. */
-    public Identity joined(RunningCluster running, Member member) {
-        return new Identity(
-                Identity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));
+    public MemberIdentity joined(ClusterDescription running, Member member) {
+        return new MemberIdentity(
+                MemberIdentity.self(config, member.getID()), running.id(), Start.JOIN, List.copyOf(running.members()));
     }
 
     private static Map.@Nullable Entry<String, List<Url>> match(
@@ -209,7 +209,7 @@ public final class InitialCluster {
     }
 
     private static boolean samePlaces(Collection<String> peerUrls, List<Url> given) {
-        if (new HashSet<>(peerUrls).equals(new HashSet<>(Identity.texts(given)))) return true;
+        if (new HashSet<>(peerUrls).equals(new HashSet<>(MemberIdentity.texts(given)))) return true;
         try {
             return Hosts.resolvedTexts(peerUrls).equals(Hosts.resolved(given));
         } catch (UnknownHostException e) {

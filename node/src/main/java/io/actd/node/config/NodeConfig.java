@@ -1,19 +1,19 @@
 package io.actd.node.config;
 
-import io.actd.persistence.backend.Library;
-import io.actd.actors.corruption.CorruptionChecks;
-import io.actd.persistence.environment.SystemDisk;
+import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig.AutoCompaction;
 import io.actd.actors.member.MemberConfig.Reconfiguration;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FeatureGate;
 import io.actd.node.flag.FlagTable;
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import io.actd.node.flag.Url;
 import io.actd.node.flag.UsageException;
 import io.actd.node.log.AuditSettings;
 import io.actd.node.tls.TlsSettings;
+import io.actd.persistence.backend.StorageEngine;
+import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.wal.Wal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The configuration of this member, made only from settings that {@link Validation} has passed.
+ * The configuration of this member, made only from settings that {@link ConfigValidator} has passed.
  *
  * @param name of this member
  * @param dataDir holds {@code member/}
@@ -41,11 +41,11 @@ public record NodeConfig(
         History history,
         Limits limits,
         Security security,
-        Logins logins,
+        AuthSettings logins,
         Optional<AuditSettings> audit,
         Warnings warnings,
         Map<FeatureGate, Boolean> gates,
-        CorruptionChecks corruptionChecks,
+        CorruptionCheckSettings corruptionChecks,
         Optional<TracingFlags> tracing,
         boolean extensiveMetrics) {
     /**
@@ -102,7 +102,7 @@ public record NodeConfig(
             int compactionBatchRows,
             Duration compactionPause,
             AutoCompaction autoCompaction,
-            Optional<Library> backend) {}
+            Optional<StorageEngine> backend) {}
 
     /**
      * Limits on requests of clients, and optional services.
@@ -187,7 +187,7 @@ public record NodeConfig(
                 extensiveMetrics);
     }
 
-    public static NodeConfig of(Settings settings) throws ConfigException {
+    public static NodeConfig of(FlagValues settings) throws ConfigException {
         var name = settings.text("name");
         var dataDir = Path.of(settings.optional("data-dir").orElse(name + ".etcd"));
         var walDir = settings.optional("wal-dir")
@@ -215,7 +215,7 @@ public record NodeConfig(
                 history(settings),
                 limits(settings),
                 TlsFlags.read(settings),
-                Logins.of(settings),
+                AuthSettings.of(settings),
                 AuditSettings.from(settings),
                 new Warnings(
                         settings.duration("warning-apply-duration"),
@@ -226,9 +226,9 @@ public record NodeConfig(
                 settings.text("metrics").equals("extensive"));
     }
 
-    private static CorruptionChecks corruptionChecks(Settings settings) throws ConfigException {
+    private static CorruptionCheckSettings corruptionChecks(FlagValues settings) throws ConfigException {
         var gates = settings.gates();
-        return new CorruptionChecks(
+        return new CorruptionCheckSettings(
                 gates.getOrDefault(FeatureGate.InitialCorruptCheck, false),
                 settings.duration("corrupt-check-time"),
                 gates.getOrDefault(FeatureGate.CompactHashCheck, false)
@@ -237,7 +237,7 @@ public record NodeConfig(
     }
 
     /** With only a name, the cluster is this member (spec OP-34). */
-    private static Founding founding(Settings settings, String name, Path walDir) throws ConfigException {
+    private static Founding founding(FlagValues settings, String name, Path walDir) throws ConfigException {
         var discovery = DiscoveryFlags.of(settings);
         return new Founding(
                 founders(settings, name, walDir),
@@ -248,7 +248,8 @@ public record NodeConfig(
                 discovery);
     }
 
-    private static Map<String, List<Url>> founders(Settings settings, String name, Path walDir) throws ConfigException {
+    private static Map<String, List<Url>> founders(FlagValues settings, String name, Path walDir)
+            throws ConfigException {
         if (settings.isSet("initial-cluster")) return settings.urlMap("initial-cluster");
         var own = settings.urls("initial-advertise-peer-urls");
         var domain = settings.text("discovery-srv");
@@ -273,14 +274,14 @@ public record NodeConfig(
                 .toList();
         try {
             var settings = CommandLine.parse(FlagTable.load(), words);
-            Validation.check(settings);
+            ConfigValidator.check(settings);
             return of(settings);
         } catch (UsageException | ConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    private static History history(Settings settings) {
+    private static History history(FlagValues settings) {
         var quota = settings.number("quota-backend-bytes");
         return new History(
                 settings.number("snapshot-count"),
@@ -292,13 +293,14 @@ public record NodeConfig(
                         ? DEFAULT_BATCH_ROWS
                         : clamp(settings.number("compaction-batch-limit")),
                 orDefault(settings.duration("compaction-sleep-interval"), DEFAULT_PAUSE),
-                Retention.of(settings),
+                CompactionRetention.of(settings),
                 settings.text("backend").equals("auto")
                         ? Optional.empty()
-                        : Optional.of(Library.valueOf(settings.text("backend").toUpperCase(Locale.ROOT))));
+                        : Optional.of(
+                                StorageEngine.valueOf(settings.text("backend").toUpperCase(Locale.ROOT))));
     }
 
-    private static Limits limits(Settings settings) {
+    private static Limits limits(FlagValues settings) {
         return new Limits(
                 clamp(settings.number("max-txn-ops")),
                 clamp(settings.number("max-request-bytes")),

@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import io.actd.node.tls.CipherSuites;
 import io.actd.node.tls.TlsSettings;
 import java.nio.file.Path;
@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 
 /** The flags about TLS (spec operations.md §12). */
 final class TlsFlags {
-    private final Settings settings;
+    private final FlagValues settings;
 
-    private TlsFlags(Settings settings) {
+    private TlsFlags(FlagValues settings) {
         this.settings = settings;
     }
 
-    static NodeConfig.Security read(Settings settings) {
+    static NodeConfig.Security read(FlagValues settings) {
         var flags = new TlsFlags(settings);
         return new NodeConfig.Security(
                 flags.clients(),

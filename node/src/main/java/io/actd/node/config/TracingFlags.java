@@ -1,6 +1,6 @@
 package io.actd.node.config;
 
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import java.util.Optional;
 
 /**
@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record TracingFlags(String address, String serviceName, String instanceId, long perMillion) {
     /** Empty if nothing is to be traced. */
-    static Optional<TracingFlags> of(Settings settings) {
+    static Optional<TracingFlags> of(FlagValues settings) {
         if (!settings.bool("enable-distributed-tracing")) return Optional.empty();
         return Optional.of(new TracingFlags(
                 settings.text("distributed-tracing-address"),

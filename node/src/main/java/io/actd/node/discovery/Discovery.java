@@ -3,8 +3,8 @@ package io.actd.node.discovery;
 import io.actd.node.config.DiscoveryFlags;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
-import io.actd.protocol.mvcc.KeyValue;
 import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.mvcc.KeyValue;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.HashSet;
@@ -29,12 +29,12 @@ public final class Discovery {
     }
 
     private final DiscoveryFlags flags;
-    private final Registry registry;
+    private final DiscoveryClient registry;
     private final String prefix;
     private final String ownKey;
     private final String self;
 
-    private Discovery(DiscoveryFlags flags, Registry registry, String name, List<Url> own) {
+    private Discovery(DiscoveryFlags flags, DiscoveryClient registry, String name, List<Url> own) {
         this.flags = flags;
         this.registry = registry;
         this.prefix = "/_etcd/registry/" + flags.token();
@@ -52,7 +52,7 @@ public final class Discovery {
     public static Map<String, List<Url>> founders(DiscoveryFlags flags, String name, List<Url> own)
             throws DiscoveryException {
         log.info("Bootstrapping cluster using v3 discovery.");
-        try (var registry = new Registry(flags)) {
+        try (var registry = new DiscoveryClient(flags)) {
             return new Discovery(flags, registry, name, own).join();
         } catch (IOException | IllegalArgumentException e) {
             throw new DiscoveryException(String.valueOf(e.getMessage()), e);
@@ -135,7 +135,7 @@ public final class Discovery {
             try {
                 return step.run();
             } catch (StatusRuntimeException e) {
-                if (!Registry.isPassing(e))
+                if (!DiscoveryClient.isPassing(e))
                     throw new DiscoveryException("discovery: " + e.getStatus().getDescription(), e);
                 log.atWarn()
                         .addKeyValue("discovery-endpoints", flags.endpoints())

@@ -12,8 +12,8 @@ public final class CommandLine {
      * @throws UsageException for an unknown flag, a missing value or one of the wrong type
      * @throws ConfigException for a stray word, or a flag under its old and its new name
      */
-    public static Settings parse(FlagTable table, List<String> args) throws UsageException, ConfigException {
-        var settings = new Settings(table);
+    public static FlagValues parse(FlagTable table, List<String> args) throws UsageException, ConfigException {
+        var settings = new FlagValues(table);
         var i = 0;
         while (i < args.size()) {
             var arg = args.get(i++);
@@ -42,7 +42,7 @@ public final class CommandLine {
         return settings;
     }
 
-    private static void set(Settings settings, FlagTable.Named named, String name, String value)
+    private static void set(FlagValues settings, FlagTable.Named named, String name, String value)
             throws UsageException, ConfigException {
         try {
             settings.set(named, value);

@@ -44,15 +44,15 @@ public final class ConfigFile {
             "h");
 
     private final FlagTable table;
-    private final Settings settings;
+    private final FlagValues settings;
 
     private ConfigFile(FlagTable table) {
         this.table = table;
-        this.settings = new Settings(table);
+        this.settings = new FlagValues(table);
     }
 
     /** @throws ConfigException if the file can not be read or a value is of the wrong kind */
-    public static Settings read(FlagTable table, Path file) throws ConfigException {
+    public static FlagValues read(FlagTable table, Path file) throws ConfigException {
         try (var reader = Files.newBufferedReader(file)) {
             var options = new LoaderOptions();
             options.setAllowDuplicateKeys(false);

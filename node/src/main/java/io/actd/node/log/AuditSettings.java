@@ -3,7 +3,7 @@ package io.actd.node.log;
 import com.google.protobuf.ByteString;
 import io.actd.grpc.audit.AuditConfig;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,7 +24,7 @@ public record AuditSettings(
         boolean waits,
         LogSettings.Rotation rotation) {
     /** Empty if there is no such log. */
-    public static Optional<AuditSettings> from(Settings settings) throws ConfigException {
+    public static Optional<AuditSettings> from(FlagValues settings) throws ConfigException {
         if (settings.text("audit-log").isEmpty()) return Optional.empty();
         return Optional.of(new AuditSettings(
                 Path.of(settings.text("audit-log")),

@@ -19,13 +19,13 @@ final class ConsoleEncoder extends EncoderBase<ILoggingEvent> {
     @Override
     public byte[] encode(ILoggingEvent event) {
         var out = new StringBuilder(256);
-        out.append(Line.time(event.getInstant(), zone)).append('\t').append(Levels.name(event));
-        var logger = Line.logger(event);
+        out.append(LogLine.time(event.getInstant(), zone)).append('\t').append(LogLevels.name(event));
+        var logger = LogLine.logger(event);
         if (logger != null) out.append('\t').append(logger);
-        out.append('\t').append(Line.caller(event.getLoggerName()));
+        out.append('\t').append(LogLine.caller(event.getLoggerName()));
         out.append('\t').append(event.getFormattedMessage());
         var fields = new StringJoiner(", ", "\t{", "}").setEmptyValue("");
-        Line.fields(event, (key, value) -> fields.add(Json.of(key) + ": " + Json.of(value)));
+        LogLine.fields(event, (key, value) -> fields.add(LogFields.of(key) + ": " + LogFields.of(value)));
         out.append(fields);
         return out.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }

@@ -20,14 +20,14 @@ final class JsonEncoder extends EncoderBase<ILoggingEvent> {
     @Override
     public byte[] encode(ILoggingEvent event) {
         var line = new LinkedHashMap<String, @Nullable Object>();
-        line.put("level", Levels.name(event));
-        line.put("ts", Line.time(event.getInstant(), zone));
-        var logger = Line.logger(event);
+        line.put("level", LogLevels.name(event));
+        line.put("ts", LogLine.time(event.getInstant(), zone));
+        var logger = LogLine.logger(event);
         if (logger != null) line.put("logger", logger);
-        line.put("caller", Line.caller(event.getLoggerName()));
+        line.put("caller", LogLine.caller(event.getLoggerName()));
         line.put("msg", event.getFormattedMessage());
-        Line.fields(event, line::putIfAbsent);
-        return (Json.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        LogLine.fields(event, line::putIfAbsent);
+        return (LogFields.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

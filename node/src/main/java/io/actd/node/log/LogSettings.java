@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.actd.node.flag.ConfigException;
-import io.actd.node.flag.Settings;
+import io.actd.node.flag.FlagValues;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,11 +38,11 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
     boolean reachesStandardError(Level level) {
         return (outputs.contains("default") || outputs.contains("stderr"))
                 && !outputs.contains("/dev/null")
-                && level.isGreaterOrEqual(Levels.threshold(this.level));
+                && level.isGreaterOrEqual(LogLevels.threshold(this.level));
     }
 
     /** @throws ConfigException with the texts of V13, V18 and V22 */
-    public static LogSettings from(Settings settings) throws ConfigException {
+    public static LogSettings from(FlagValues settings) throws ConfigException {
         var logger = settings.text("logger");
         if (logger.equals("capnslog")) throw new ConfigException("--logger=capnslog is removed in v3.5");
         if (!logger.equals("zap")) throw new ConfigException("unknown logger option \"" + logger + "\"");
@@ -63,7 +63,7 @@ public record LogSettings(String level, boolean console, List<String> outputs, O
                 settings.text("log-level"), format.equals("console"), outputs, rotation(settings, outputs));
     }
 
-    private static Optional<Rotation> rotation(Settings settings, List<String> outputs) throws ConfigException {
+    private static Optional<Rotation> rotation(FlagValues settings, List<String> outputs) throws ConfigException {
         if (!settings.bool("enable-log-rotation")) return Optional.empty();
         var file =
                 outputs.size() == 1 && !List.of("default", "stderr", "stdout").contains(outputs.getFirst());

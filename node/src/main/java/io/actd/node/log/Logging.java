@@ -51,7 +51,7 @@ public final class Logging {
         }
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
-        root.setLevel(Levels.threshold(settings.level()));
+        root.setLevel(LogLevels.threshold(settings.level()));
         // Pekko's own lines matter only when something is wrong.
         // At INFO, Netty logs each frame that a client sends on a stream that was reset.
         context.getLogger("io.netty").setLevel(Level.WARN);
@@ -71,8 +71,8 @@ public final class Logging {
         appender.setContext(context);
         appender.setEncoder(encoder);
         appender.setOutputStream(stream);
-        if (Levels.onlyFatal(settings.level())) appender.addFilter(new OnlyFatal());
-        var sampler = new Sampler();
+        if (LogLevels.onlyFatal(settings.level())) appender.addFilter(new OnlyFatal());
+        var sampler = new LogSampler();
         sampler.start();
         appender.addFilter(sampler);
         appender.start();
@@ -108,7 +108,7 @@ public final class Logging {
     private static final class OnlyFatal extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {
-            return Levels.fatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
+            return LogLevels.fatal(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
         }
     }
 }

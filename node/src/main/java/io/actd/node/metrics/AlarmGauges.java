@@ -1,23 +1,23 @@
 package io.actd.node.metrics;
 
-import io.actd.actors.api.Reads;
+import io.actd.actors.api.ReadApi;
+import io.actd.persistence.state.MemberIds;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
-import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.HashSet;
 import java.util.Set;
 
 /** The active alarms, read when the metrics are shown (spec operations.md §8.4); alarms that are gone show 0. */
 final class AlarmGauges {
-    private final Family<GaugeDataPoint> alarms;
+    private final MetricFamily<GaugeDataPoint> alarms;
     private final Set<AlarmMember> shown = new HashSet<>();
 
-    AlarmGauges(Registry registry) {
+    AlarmGauges(MetricRegistry registry) {
         alarms = registry.gauges("etcd_debugging_server_alarms", "Alarms that are on.", "server_id", "alarm_type");
     }
 
-    synchronized void update(Reads member) {
+    synchronized void update(ReadApi member) {
         var active = member.state().alarms().active(AlarmType.NONE);
         shown.addAll(active);
         for (var alarm : shown) {

@@ -36,25 +36,25 @@ final class ApiMeters implements ApiMetrics {
 
     private static final Logger log = LoggerFactory.getLogger(ApiMeters.class);
 
-    private final Registry registry;
+    private final MetricRegistry registry;
     private final Duration slowUnary;
-    private final Family<CounterDataPoint> started;
-    private final Family<CounterDataPoint> handled;
-    private final Family<CounterDataPoint> messagesReceived;
-    private final Family<CounterDataPoint> messagesSent;
-    private final @Nullable Family<DistributionDataPoint> handlingTimes;
+    private final MetricFamily<CounterDataPoint> started;
+    private final MetricFamily<CounterDataPoint> handled;
+    private final MetricFamily<CounterDataPoint> messagesReceived;
+    private final MetricFamily<CounterDataPoint> messagesSent;
+    private final @Nullable MetricFamily<DistributionDataPoint> handlingTimes;
     private final CounterDataPoint bytesReceived;
     private final CounterDataPoint bytesSent;
-    private final Family<CounterDataPoint> clientRequests;
-    private final Family<DistributionDataPoint> ranges;
+    private final MetricFamily<CounterDataPoint> clientRequests;
+    private final MetricFamily<DistributionDataPoint> ranges;
     private final DistributionDataPoint goodRanges;
     private final DistributionDataPoint hashes;
     private final DistributionDataPoint hashesUpToRevision;
     private final CounterDataPoint healthSuccess;
     private final CounterDataPoint healthFailures;
-    private final Family<DistributionDataPoint> requests;
-    private final Family<GaugeDataPoint> check;
-    private final Family<CounterDataPoint> checks;
+    private final MetricFamily<DistributionDataPoint> requests;
+    private final MetricFamily<GaugeDataPoint> check;
+    private final MetricFamily<CounterDataPoint> checks;
     private final @Nullable Tracing tracing;
     private final Map<Limit, CounterDataPoint> limits = new EnumMap<>(Limit.class);
 
@@ -63,7 +63,7 @@ final class ApiMeters implements ApiMetrics {
      * @param slowUnary a unary call that takes longer is written to the log (spec OP-91)
      * @param tracing null if no calls are traced
      */
-    ApiMeters(Registry registry, boolean extensive, Duration slowUnary, @Nullable Tracing tracing) {
+    ApiMeters(MetricRegistry registry, boolean extensive, Duration slowUnary, @Nullable Tracing tracing) {
         this.tracing = tracing;
         this.slowUnary = slowUnary;
         this.registry = registry;
@@ -79,20 +79,24 @@ final class ApiMeters implements ApiMetrics {
         messagesSent = registry.counters("grpc_server_msg_sent_total", "Messages to clients.", METHOD);
         handlingTimes = extensive
                 ? registry.histograms(
-                        "grpc_server_handling_seconds", "Time to handle a call.", Buckets.HANDLING, METHOD)
+                        "grpc_server_handling_seconds", "Time to handle a call.", HistogramBuckets.HANDLING, METHOD)
                 : null;
         bytesReceived = registry.counter("etcd_network_client_grpc_received_bytes_total", "Bytes from gRPC clients.");
         bytesSent = registry.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes to gRPC clients.");
         clientRequests = registry.counters(
                 "etcd_server_client_requests_total", "Calls by client version.", "type", "client_api_version");
         ranges = registry.histograms(
-                "etcd_server_range_duration_seconds", "Time to read a range.", Buckets.B3, "success");
-        hashes = registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", Buckets.B7);
-        hashesUpToRevision =
-                registry.histogram("etcd_mvcc_hash_rev_duration_seconds", "Time to hash up to a revision.", Buckets.B7);
+                "etcd_server_range_duration_seconds", "Time to read a range.", HistogramBuckets.B3, "success");
+        hashes = registry.histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the store.", HistogramBuckets.B7);
+        hashesUpToRevision = registry.histogram(
+                "etcd_mvcc_hash_rev_duration_seconds", "Time to hash up to a revision.", HistogramBuckets.B7);
         goodRanges = ranges.with("true");
         requests = registry.histograms(
-                "etcd_server_request_duration_seconds", "Time to answer a request.", Buckets.B1, "type", "success");
+                "etcd_server_request_duration_seconds",
+                "Time to answer a request.",
+                HistogramBuckets.B1,
+                "type",
+                "success");
         healthSuccess = registry.counter("etcd_server_health_success", "Times /health was good.");
         healthFailures = registry.counter("etcd_server_health_failures", "Times /health was bad.");
         check = registry.gauges("etcd_server_healthcheck", "Last result of a check.", "type", "name");

@@ -1,9 +1,9 @@
 package io.actd.node.metrics;
 
 import io.actd.actors.member.MemberApi;
-import io.actd.persistence.mvcc.Operations;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.config.Version;
+import io.actd.persistence.mvcc.OperationCounters;
 import io.actd.persistence.state.MemberIds;
 import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of the member, read when it is shown; 0 until the member runs (spec operations.md §8.1, §8.2, §8.4). */
 final class MemberGauges {
-    private final Registry registry;
+    private final MetricRegistry registry;
     private final PeerGauges peers;
     private final AlarmGauges alarms;
     private final MemoryGauges memory;
@@ -22,7 +22,7 @@ final class MemberGauges {
 
     private volatile @Nullable GaugeDataPoint shownVersion;
 
-    MemberGauges(Registry registry, NodeConfig config) {
+    MemberGauges(MetricRegistry registry, NodeConfig config) {
         this.registry = registry;
         this.peers = new PeerGauges(registry);
         this.alarms = new AlarmGauges(registry);
@@ -61,10 +61,10 @@ final class MemberGauges {
     }
 
     private void store() {
-        counting("etcd_mvcc_range_total", "Ranges read.", Operations::ranges);
-        counting("etcd_mvcc_put_total", "Puts applied.", Operations::puts);
-        counting("etcd_mvcc_delete_total", "Deletions applied.", Operations::deletes);
-        counting("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", Operations::txns);
+        counting("etcd_mvcc_range_total", "Ranges read.", OperationCounters::ranges);
+        counting("etcd_mvcc_put_total", "Puts applied.", OperationCounters::puts);
+        counting("etcd_mvcc_delete_total", "Deletions applied.", OperationCounters::deletes);
+        counting("etcd_mvcc_txn_total", "Reads and writes of more than one operation.", OperationCounters::txns);
         reading("etcd_debugging_mvcc_total_put_size_in_bytes", "Keys and values put.", m ->
                 (double) m.state().store().operations().putBytes());
         reading("etcd_mvcc_db_total_size_in_bytes", "Size of the store on disk.", m ->
@@ -80,11 +80,11 @@ final class MemberGauges {
                 (double) m.state().store().compactedRevision());
         registry.gauge("etcd_debugging_mvcc_pending_events_total", "Events not sent yet.");
         registry.gauge("etcd_disk_defrag_inflight", "1 during defragmentation.");
-        registry.histogram("etcd_disk_backend_defrag_duration_seconds", "Never observed yet.", Buckets.B5);
+        registry.histogram("etcd_disk_backend_defrag_duration_seconds", "Never observed yet.", HistogramBuckets.B5);
         registry.histogram(
                 "etcd_snap_fsync_duration_seconds",
                 "Never observed: there are no snapshot files, the store itself is marked in the log.",
-                Buckets.B1);
+                HistogramBuckets.B1);
     }
 
     /** From now on the gauges show this member. */
@@ -104,7 +104,7 @@ final class MemberGauges {
      * Shows 1 for the present cluster version and 0 for earlier ones: it is decided after the start and raised later (spec
      * operations.md §8.1).
      */
-    private void showVersion(MemberApi running, Family<GaugeDataPoint> versions) {
+    private void showVersion(MemberApi running, MetricFamily<GaugeDataPoint> versions) {
         var full = running.state().members().clusterVersion();
         if (full == null) return;
         var minor = full.substring(0, full.lastIndexOf('.'));
@@ -120,7 +120,7 @@ final class MemberGauges {
         return self != null && self.getIsLearner() ? 1 : 0;
     }
 
-    private void counting(String name, String help, ToLongFunction<Operations> count) {
+    private void counting(String name, String help, ToLongFunction<OperationCounters> count) {
         registry.counter(name, help, ofTheMember(m ->
                 (double) count.applyAsLong(m.state().store().operations())));
     }

@@ -42,7 +42,7 @@ final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint walWrite;
     private final GaugeDataPoint walBytes;
     private final DistributionDataPoint backendCommit;
-    private final Family<DistributionDataPoint> apply;
+    private final MetricFamily<DistributionDataPoint> apply;
     private final Map<String, DistributionDataPoint> applied = new HashMap<>();
     private final CounterDataPoint proposalsFailed;
     private final CounterDataPoint leaderChanges;
@@ -60,10 +60,10 @@ final class MemberMeters implements MemberMetrics {
     private final DistributionDataPoint compactions;
     private final DistributionDataPoint leaseTtls;
     private final GaugeDataPoint installing;
-    private final Family<DistributionDataPoint> roundTrips;
+    private final MetricFamily<DistributionDataPoint> roundTrips;
     private final CounterDataPoint lateHeartbeats;
     private final CounterDataPoint promotions;
-    private final Family<CounterDataPoint> failedPromotions;
+    private final MetricFamily<CounterDataPoint> failedPromotions;
     private final CounterDataPoint slowApplies;
     private final SnapshotMeters snapshots;
     private final Duration slowApply;
@@ -73,19 +73,20 @@ final class MemberMeters implements MemberMetrics {
      * @param slowApply a command that takes longer to apply is counted and logged (spec OP-91)
      * @param tracing null if no calls are traced
      */
-    MemberMeters(Registry registry, Duration slowApply, @Nullable Tracing tracing) {
+    MemberMeters(MetricRegistry registry, Duration slowApply, @Nullable Tracing tracing) {
         this.tracing = tracing;
         this.slowApply = slowApply;
-        walFsync =
-                registry.histogram("etcd_disk_wal_fsync_duration_seconds", "Time to make the log durable.", Buckets.B1);
-        walWrite = registry.histogram("etcd_disk_wal_write_duration_seconds", "Time to write the log.", Buckets.B1);
+        walFsync = registry.histogram(
+                "etcd_disk_wal_fsync_duration_seconds", "Time to make the log durable.", HistogramBuckets.B1);
+        walWrite = registry.histogram(
+                "etcd_disk_wal_write_duration_seconds", "Time to write the log.", HistogramBuckets.B1);
         walBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.");
         backendCommit = registry.histogram(
-                "etcd_disk_backend_commit_duration_seconds", "Time to commit to the store.", Buckets.B1);
+                "etcd_disk_backend_commit_duration_seconds", "Time to commit to the store.", HistogramBuckets.B1);
         apply = registry.histograms(
                 "etcd_server_apply_duration_seconds",
                 "Time to apply a command.",
-                Buckets.B3,
+                HistogramBuckets.B3,
                 "version",
                 "op",
                 "success");
@@ -108,14 +109,14 @@ final class MemberMeters implements MemberMetrics {
         compactions = registry.histogram(
                 "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
                 "Time to remove what a compaction leaves behind.",
-                Buckets.doubling(100, 14));
+                HistogramBuckets.doubling(100, 14));
         leaseTtls = registry.histogram(
-                "etcd_debugging_lease_ttl_total", "Lives of leases in seconds.", Buckets.doubling(1, 24));
+                "etcd_debugging_lease_ttl_total", "Lives of leases in seconds.", HistogramBuckets.doubling(1, 24));
         installing = registry.gauge("etcd_server_snapshot_apply_in_progress_total", "1 while a snapshot is installed.");
         roundTrips = registry.histograms(
                 "etcd_network_peer_round_trip_time_seconds",
                 "Time of a heartbeat and its answer, seen by the leader.",
-                Buckets.B2,
+                HistogramBuckets.B2,
                 "To");
         lateHeartbeats = registry.counter(
                 "etcd_server_heartbeat_send_failures_total", "Heartbeats that could not be sent in time.");

@@ -1,11 +1,11 @@
 package io.actd.node.metrics;
 
-import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.member.MemberApi;
+import io.actd.actors.peer.PeerMetrics;
+import io.actd.grpc.metrics.ApiMetrics;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.tracing.Tracing;
-import io.actd.actors.peer.PeerMetrics;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class NodeMetrics {
     private final PeerMeters peers;
     private final ApiMeters api;
     private final MemberGauges gauges;
-    private final Registry registry = new Registry();
+    private final MetricRegistry registry = new MetricRegistry();
     private final @Nullable Tracing tracing;
 
     public NodeMetrics(NodeConfig config) {

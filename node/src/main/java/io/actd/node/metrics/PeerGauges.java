@@ -9,12 +9,12 @@ import java.util.Set;
 
 /** The other members, and which of them speak to this one, read when the metrics are shown (spec operations.md §8.3). */
 final class PeerGauges {
-    private final Family<GaugeDataPoint> active;
-    private final Family<GaugeDataPoint> known;
-    private final Family<CounterDataPoint> breaks;
+    private final MetricFamily<GaugeDataPoint> active;
+    private final MetricFamily<GaugeDataPoint> known;
+    private final MetricFamily<CounterDataPoint> breaks;
     private final Set<Long> shown = new HashSet<>();
 
-    PeerGauges(Registry registry) {
+    PeerGauges(MetricRegistry registry) {
         active = registry.gauges("etcd_network_active_peers", "Peers that speak to this member.", "Local", "Remote");
         breaks = registry.counters(
                 "etcd_network_disconnected_peers_total", "Times a peer fell silent.", "Local", "Remote");

@@ -15,14 +15,14 @@ final class PeerMeters implements PeerMetrics {
             CounterDataPoint receivedBytes,
             CounterDataPoint receivedFailures) {}
 
-    private final Family<CounterDataPoint> sentBytes;
-    private final Family<CounterDataPoint> sentFailures;
-    private final Family<CounterDataPoint> receivedBytes;
-    private final Family<CounterDataPoint> receivedFailures;
-    private final Family<GaugeDataPoint> reachable;
+    private final MetricFamily<CounterDataPoint> sentBytes;
+    private final MetricFamily<CounterDataPoint> sentFailures;
+    private final MetricFamily<CounterDataPoint> receivedBytes;
+    private final MetricFamily<CounterDataPoint> receivedFailures;
+    private final MetricFamily<GaugeDataPoint> reachable;
     private final ConcurrentHashMap<Long, Peer> peers = new ConcurrentHashMap<>();
 
-    PeerMeters(Registry registry) {
+    PeerMeters(MetricRegistry registry) {
         sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", "To");
         sentFailures = registry.counters("etcd_network_peer_sent_failures_total", "Messages that did not leave.", "To");
         receivedBytes = registry.counters("etcd_network_peer_received_bytes_total", "Bytes of a peer.", "From");

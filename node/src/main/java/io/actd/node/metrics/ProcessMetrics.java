@@ -12,7 +12,7 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void register(Registry registry) {
+    static void register(MetricRegistry registry) {
         registry.gauge("process_resident_memory_bytes", "Resident memory.", () -> statm(1) * PAGE_BYTES);
         registry.gauge("process_virtual_memory_bytes", "Virtual memory.", () -> statm(0) * PAGE_BYTES);
         registry.gauge("process_open_fds", "Open file descriptors.", ProcessMetrics::openFiles);

@@ -10,24 +10,27 @@ import io.prometheus.metrics.core.datapoints.GaugeDataPoint;
 
 /** Copies of the store that travel between members (spec operations.md §8.2, §8.3). */
 final class SnapshotMeters implements SnapshotMetrics {
-    private final Family<CounterDataPoint> sent;
-    private final Family<CounterDataPoint> notSent;
-    private final Family<GaugeDataPoint> sending;
-    private final Family<DistributionDataPoint> sendTime;
-    private final Family<CounterDataPoint> received;
-    private final Family<CounterDataPoint> notReceived;
-    private final Family<GaugeDataPoint> receiving;
-    private final Family<DistributionDataPoint> receiveTime;
+    private final MetricFamily<CounterDataPoint> sent;
+    private final MetricFamily<CounterDataPoint> notSent;
+    private final MetricFamily<GaugeDataPoint> sending;
+    private final MetricFamily<DistributionDataPoint> sendTime;
+    private final MetricFamily<CounterDataPoint> received;
+    private final MetricFamily<CounterDataPoint> notReceived;
+    private final MetricFamily<GaugeDataPoint> receiving;
+    private final MetricFamily<DistributionDataPoint> receiveTime;
     private final DistributionDataPoint readTime;
     private final DistributionDataPoint saveTime;
     private final DistributionDataPoint durableTime;
 
-    SnapshotMeters(Registry registry) {
+    SnapshotMeters(MetricRegistry registry) {
         sent = registry.counters("etcd_network_snapshot_send_success", "Stores sent to a peer.", "To");
         notSent = registry.counters("etcd_network_snapshot_send_failures", "Stores that were not sent.", "To");
         sending = registry.gauges("etcd_network_snapshot_send_inflights_total", "Stores being sent.", "To");
         sendTime = registry.histograms(
-                "etcd_network_snapshot_send_total_duration_seconds", "Time to send the store.", Buckets.B4, "To");
+                "etcd_network_snapshot_send_total_duration_seconds",
+                "Time to send the store.",
+                HistogramBuckets.B4,
+                "To");
         received = registry.counters("etcd_network_snapshot_receive_success", "Stores received of a peer.", "From");
         notReceived = registry.counters(
                 "etcd_network_snapshot_receive_failures", "Stores that did not arrive whole.", "From");
@@ -35,14 +38,16 @@ final class SnapshotMeters implements SnapshotMetrics {
         receiveTime = registry.histograms(
                 "etcd_network_snapshot_receive_total_duration_seconds",
                 "Time to receive the store.",
-                Buckets.B4,
+                HistogramBuckets.B4,
                 "From");
         readTime = registry.histogram(
-                "etcd_disk_backend_snapshot_duration_seconds", "Time the store was read for a peer.", Buckets.B6);
+                "etcd_disk_backend_snapshot_duration_seconds",
+                "Time the store was read for a peer.",
+                HistogramBuckets.B6);
         saveTime = registry.histogram(
-                "etcd_snap_db_save_total_duration_seconds", "Time to save a received store.", Buckets.B4);
+                "etcd_snap_db_save_total_duration_seconds", "Time to save a received store.", HistogramBuckets.B4);
         durableTime = registry.histogram(
-                "etcd_snap_db_fsync_duration_seconds", "Time to make a received store durable.", Buckets.B1);
+                "etcd_snap_db_fsync_duration_seconds", "Time to make a received store durable.", HistogramBuckets.B1);
     }
 
     @Override

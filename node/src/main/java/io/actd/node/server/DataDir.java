@@ -1,14 +1,14 @@
 package io.actd.node.server;
 
-import io.actd.persistence.environment.Disk;
-import io.actd.persistence.identity.Marker;
 import io.actd.node.config.InitialCluster;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.ConfigException;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.wal.CorruptWalException;
 import io.actd.persistence.wal.Wal;
-import io.actd.persistence.wal.WalDamaged;
-import io.actd.persistence.wal.WalFailed;
 import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalWriteException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -43,21 +43,21 @@ final class DataDir {
      * Reserves an existing directory for one member of this process, until its lifetime is closed. File locks cannot do that: a
      * second member that only opens and closes a file would release the process's lock on it (POSIX {@code fcntl}).
      */
-    static void claim(Path dataDir, Lifetime lifetime) throws StartException {
+    static void claim(Path dataDir, ShutdownThread lifetime) throws StartupException {
         try {
             var real = dataDir.toRealPath();
             if (!CLAIMED.add(real)) {
-                throw new StartException(
+                throw new StartupException(
                         "data directory \"" + dataDir + "\" is locked by another member in this process");
             }
             lifetime.onClose(() -> CLAIMED.remove(real));
         } catch (IOException e) {
-            throw new StartException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
+            throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
         }
     }
 
     /** Creates it with mode 0700 if missing; warns of wider permissions and unknown names. */
-    static void prepare(Path dataDir) throws StartException {
+    static void prepare(Path dataDir) throws StartupException {
         try {
             if (Files.isDirectory(dataDir)) {
                 inspect(dataDir);
@@ -66,10 +66,10 @@ final class DataDir {
                         dataDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
         } catch (IOException e) {
-            throw new StartException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
+            throw new StartupException("cannot access data directory \"" + dataDir + "\": " + reason(e), e);
         }
         if (!Files.isWritable(dataDir)) {
-            throw new StartException("cannot access data directory \"" + dataDir + "\": permission denied");
+            throw new StartupException("cannot access data directory \"" + dataDir + "\": permission denied");
         }
     }
 
@@ -82,13 +82,13 @@ final class DataDir {
         };
     }
 
-    private static void inspect(Path dataDir) throws StartException, IOException {
+    private static void inspect(Path dataDir) throws StartupException, IOException {
         if (Files.isDirectory(dataDir.resolve("proxy"))) {
-            throw new StartException("data directory \"" + dataDir + "\" holds a \"proxy\" directory: "
+            throw new StartupException("data directory \"" + dataDir + "\" holds a \"proxy\" directory: "
                     + "it belonged to a v2 proxy, which is gone");
         }
         if (Files.isRegularFile(dataDir.resolve("member/snap/db"))) {
-            throw new StartException("data directory \"" + dataDir + "\" belongs to etcd: actdutl import \"" + dataDir
+            throw new StartupException("data directory \"" + dataDir + "\" belongs to etcd: actdutl import \"" + dataDir
                     + "\" --data-dir NEW makes one for actd");
         }
         try (var names = Files.list(dataDir)) {
@@ -115,13 +115,13 @@ final class DataDir {
     /**
      * Keeps log and store for the operator under another name, and deletes files kept there before. Durable once the next log is.
      */
-    static void setAside(NodeConfig config) throws StartException {
+    static void setAside(NodeConfig config) throws StartupException {
         var member = config.dataDir().resolve("member");
         try {
             setAside(member);
             if (!config.walDir().startsWith(member)) setAside(config.walDir());
         } catch (IOException e) {
-            throw new StartException("cannot set aside the files in " + config.dataDir() + ": " + reason(e), e);
+            throw new StartupException("cannot set aside the files in " + config.dataDir() + ": " + reason(e), e);
         }
     }
 
@@ -140,21 +140,21 @@ final class DataDir {
     }
 
     /** Refuses flags that contradict a restore. Once the member has served clients, they are ignored as at any restart. */
-    static void checkRestored(Disk disk, NodeConfig config) throws StartException {
-        var restored = Marker.RESTORED.read(disk, config.dataDir());
+    static void checkRestored(Disk disk, NodeConfig config) throws StartupException {
+        var restored = MarkerFile.RESTORED.read(disk, config.dataDir());
         try {
             if (restored.isPresent()) InitialCluster.checkRestored(config, restored.get());
         } catch (ConfigException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
     /** The member whose log is there, if there is a log; then this start is a restart (spec OP-32, OP-37). */
-    static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartException {
+    static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartupException {
         try {
             return Wal.exists(disk, walDir) ? Optional.of(Wal.owner(disk, walDir)) : Optional.empty();
-        } catch (WalFailed | WalDamaged e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+        } catch (WalWriteException | CorruptWalException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.actd.node.server;
 
+import io.actd.actors.member.MemberApi;
 import io.actd.grpc.ApiServer;
-import io.actd.grpc.Traffic;
-import io.actd.grpc.http.HttpPages;
+import io.actd.grpc.TrafficType;
+import io.actd.grpc.http.HttpEndpoints;
 import io.actd.grpc.limit.ClientLimits;
 import io.actd.grpc.transport.ClientPort;
-import io.actd.grpc.transport.Endpoint;
-import io.actd.persistence.environment.Memory;
-import io.actd.actors.member.MemberApi;
+import io.actd.grpc.transport.ListenEndpoint;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
+import io.actd.persistence.environment.MemoryBudgets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -52,7 +52,7 @@ final class Listeners {
     private final List<String> clientUrls = new CopyOnWriteArrayList<>();
     private final List<Supplier<CompletionStage<Done>>> stops = new CopyOnWriteArrayList<>();
     /** Null until there is a member to {@link #show}. */
-    private volatile @Nullable HttpPages pages;
+    private volatile @Nullable HttpEndpoints pages;
 
     private volatile boolean clientsOpen;
     private volatile boolean closing;
@@ -69,12 +69,12 @@ final class Listeners {
      *
      * @param obstacle what {@code /health} answers until there is a member to {@link #show}
      */
-    void openMetrics(Supplier<String> obstacle) throws StartException {
+    void openMetrics(Supplier<String> obstacle) throws StartupException {
         var handler = new MetricsHandler(system, () -> pages, obstacle);
-        var api = Parts.api(config, security);
+        var api = ComponentSettings.api(config, security);
         var limits = new ClientLimits(api.maxConnectionsPerAddress(), metrics.api());
         // Not the member's memory, so that an overloaded member still answers probes.
-        var memory = Memory.ofHeap(METRICS_HEAP_BYTES);
+        var memory = MemoryBudgets.ofHeap(METRICS_HEAP_BYTES);
         open(config.places().metrics(), endpoint -> new ClientPort(endpoint, handler, system, api, memory, limits));
         for (var url : config.places().management()) {
             var routes = PekkoManagement.get(system).getRoutes();
@@ -84,8 +84,8 @@ final class Listeners {
     }
 
     void show(MemberApi member) {
-        var api = Parts.api(config, security);
-        pages = new HttpPages(
+        var api = ComponentSettings.api(config, security);
+        pages = new HttpEndpoints(
                 member, api, metrics.api(), SystemMaterializer.get(system).materializer(), null, this::isServing);
     }
 
@@ -107,11 +107,11 @@ final class Listeners {
     }
 
     ApiServer prepareClients(MemberApi member) {
-        return new ApiServer(system, member, Parts.api(config, security), metrics.api(), this::isServing);
+        return new ApiServer(system, member, ComponentSettings.api(config, security), metrics.api(), this::isServing);
     }
 
     /** Writes lines as etcd does, but only once the ports are open: a script that waits for these lines may connect at once. */
-    void openClients(ApiServer api) throws StartException {
+    void openClients(ApiServer api) throws StartupException {
         var places = config.places();
         stops.add(() -> {
             api.stop();
@@ -119,8 +119,8 @@ final class Listeners {
         });
         clientUrls.addAll(open(
                 places.clients(),
-                endpoint -> api.bind(endpoint, places.http().isEmpty() ? Traffic.ALL : Traffic.GRPC)));
-        var http = open(places.http(), endpoint -> api.bind(endpoint, Traffic.HTTP));
+                endpoint -> api.bind(endpoint, places.http().isEmpty() ? TrafficType.ALL : TrafficType.GRPC)));
+        var http = open(places.http(), endpoint -> api.bind(endpoint, TrafficType.HTTP));
         clientsOpen = true;
         log.info("ready to serve client requests");
         serving(clientUrls, places.http().isEmpty() ? "grpc+http" : "grpc");
@@ -128,11 +128,11 @@ final class Listeners {
     }
 
     private interface Binder {
-        ClientPort bind(Endpoint endpoint) throws IOException;
+        ClientPort bind(ListenEndpoint endpoint) throws IOException;
     }
 
     /** Returns the URLs with their actual ports. URLs that differ only in whether they use TLS share one socket. */
-    private List<String> open(List<Url> urls, Binder binder) throws StartException {
+    private List<String> open(List<Url> urls, Binder binder) throws StartupException {
         var byAddress = urls.stream()
                 .collect(Collectors.groupingBy(Listeners::address, LinkedHashMap::new, Collectors.toList()));
         var open = new ArrayList<String>();
@@ -151,18 +151,18 @@ final class Listeners {
                 : new InetSocketAddress(url.host(), url.portNumber());
     }
 
-    private ClientPort bind(List<Url> shared, Binder binder) throws StartException {
+    private ClientPort bind(List<Url> shared, Binder binder) throws StartupException {
         var url = shared.getFirst();
         boolean plaintext = !shared.stream().allMatch(Url::secure);
         boolean tls = shared.stream().anyMatch(Url::secure);
         // Loads the native library now, and not on an event loop.
         if (tls) security.clients().orElseThrow().clientPort();
         try {
-            return binder.bind(new Endpoint(
+            return binder.bind(new ListenEndpoint(
                     address(url), plaintext, tls ? security.clients().orElseThrow()::clientPort : null));
         } catch (IOException e) {
             var place = url.unix() ? "unix " + url.host() : "tcp " + url.host() + ":" + url.port();
-            throw new StartException("listen " + place + ": " + e.getMessage(), e);
+            throw new StartupException("listen " + place + ": " + e.getMessage(), e);
         }
     }
 
@@ -182,11 +182,11 @@ final class Listeners {
         return List.copyOf(clientUrls);
     }
 
-    private static <T> T await(Url url, CompletionStage<T> bound) throws StartException {
+    private static <T> T await(Url url, CompletionStage<T> bound) throws StartupException {
         try {
             return bound.toCompletableFuture().join();
         } catch (CompletionException e) {
-            throw new StartException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
+            throw new StartupException("listen tcp " + url.host() + ":" + url.port() + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.actd.node.server;
 
-import io.actd.grpc.http.HttpPages;
+import io.actd.grpc.http.HttpEndpoints;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** Serves metrics and health and nothing else (spec operations.md §7.1, metrics URL). */
 final class MetricsHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private final ActorSystem<?> system;
-    private final Supplier<@Nullable HttpPages> pages;
+    private final Supplier<@Nullable HttpEndpoints> pages;
     private final Supplier<String> obstacle;
 
     /**
      * @param pages null until there is a member to show
      * @param obstacle the reason that {@code /health} gives until then
      */
-    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpPages> pages, Supplier<String> obstacle) {
+    MetricsHandler(ActorSystem<?> system, Supplier<@Nullable HttpEndpoints> pages, Supplier<String> obstacle) {
         this.system = system;
         this.pages = pages;
         this.obstacle = obstacle;
@@ -36,7 +36,7 @@ final class MetricsHandler implements Function<HttpRequest, CompletionStage<Http
         request.discardEntityBytes(SystemMaterializer.get(system).materializer());
         return CompletableFuture.completedFuture(
                 served
-                        ? HttpPages.starting(obstacle.get())
+                        ? HttpEndpoints.starting(obstacle.get())
                         : HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
     }
 

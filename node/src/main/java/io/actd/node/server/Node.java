@@ -1,28 +1,23 @@
 package io.actd.node.server;
 
 import com.typesafe.config.Config;
-import io.actd.grpc.ApiServer;
-import io.actd.persistence.backend.Engine;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.identity.DiskIdentity;
-import io.actd.persistence.identity.Marker;
 import io.actd.actors.bootstrap.ClusterDirectory;
-import io.actd.actors.bootstrap.ClusterEnquiry;
+import io.actd.actors.bootstrap.ClusterDirectoryClient;
 import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
+import io.actd.actors.member.ExitReason;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.member.MemberEnd;
-import io.actd.actors.member.MemberParts;
+import io.actd.actors.member.MemberDependencies;
 import io.actd.actors.member.MemberRemovedException;
-import io.actd.actors.member.Storage;
-import io.actd.node.config.Identity;
+import io.actd.actors.member.StorageSettings;
+import io.actd.actors.peer.PeerConfig;
+import io.actd.actors.peer.TcpNetwork;
+import io.actd.grpc.ApiServer;
 import io.actd.node.config.InitialCluster;
+import io.actd.node.config.MemberIdentity;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.discovery.Discovery;
 import io.actd.node.discovery.DiscoveryException;
@@ -31,8 +26,13 @@ import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.Url;
 import io.actd.node.metrics.NodeMetrics;
 import io.actd.node.tls.PeerTls;
-import io.actd.actors.peer.PeerConfig;
-import io.actd.actors.peer.TcpNetwork;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.wal.WalMetadata;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,8 +68,8 @@ public final class Node {
     private static final String REMOVED = String.valueOf(new MemberRemovedException().getMessage());
 
     private final NodeConfig config;
-    private final Program program;
-    private final Lifetime lifetime;
+    private final HostProcess program;
+    private final ShutdownThread lifetime;
     private final Environment environment;
     private final CompletableFuture<MemberApi> opened = new CompletableFuture<>();
     private final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
@@ -78,24 +78,25 @@ public final class Node {
     private final ActorSystem<Object> system;
 
     private final Listeners listeners;
-    private final SecondBootstrapWatch secondBootstrap;
-    private final Restart restart;
+    private final DuplicateBootstrapMonitor secondBootstrap;
+    private final NodeRestarter restart;
     /** The response to other members while the log is opened. */
     private volatile ClusterAnswer starting = NotReady.INSTANCE;
     /** Null if there is a log already, or nothing was begun yet. */
-    private volatile @Nullable Arrival arrival;
+    private volatile @Nullable BootstrapOrJoin arrival;
 
     private volatile boolean stopping;
 
-    private Node(NodeConfig config, Security security, Failpoints failpoints, Program program, Lifetime lifetime) {
+    private Node(
+            NodeConfig config, Security security, Failpoints failpoints, HostProcess program, ShutdownThread lifetime) {
         var clock = program.clock();
         var random =
                 new SplittableRandom(clock.nanoTime() ^ ProcessHandle.current().pid() << 40);
         this.config = config;
         this.program = program;
         this.lifetime = lifetime;
-        this.environment = new Environment(clock, new SystemDisk(), random, failpoints, Memory.ofProcess());
-        lifetime.onClose(Memory::leaveProcess);
+        this.environment = new Environment(clock, new SystemDisk(), random, failpoints, MemoryBudgets.ofProcess());
+        lifetime.onClose(MemoryBudgets::leaveProcess);
         this.metrics = new NodeMetrics(config);
         lifetime.onClose(metrics::close);
         var tls = new PeerTls(
@@ -105,12 +106,12 @@ public final class Node {
         security.audit().ifPresent(audit -> metrics.showAudit(audit::dropped));
         this.system = createSystem(tls);
         this.listeners = new Listeners(system, config, metrics, security);
-        this.secondBootstrap =
-                new SecondBootstrapWatch(new ClusterEnquiry(network), config, environment, () -> readyMember() != null);
-        this.restart = new Restart(program);
+        this.secondBootstrap = new DuplicateBootstrapMonitor(
+                new ClusterDirectoryClient(network), config, environment, () -> readyMember() != null);
+        this.restart = new NodeRestarter(program);
     }
 
-    private void watchSystem() throws StartException {
+    private void watchSystem() throws StartupException {
         lifetime.onClose(this::onTerminated);
         system.getWhenTerminated().thenRun(lifetime::close);
         // After a fatal error in one of Pekko's own actors the system may never terminate, but its shutdown times out.
@@ -119,7 +120,7 @@ public final class Node {
             shutdown.runAll(CoordinatedShutdown.unknownReason()).whenComplete((done, timeout) -> lifetime.close());
             return CompletableFuture.completedFuture(Done.getInstance());
         });
-        if (shutdown.getShutdownReason().isPresent()) throw new StartException("the member stopped while starting");
+        if (shutdown.getShutdownReason().isPresent()) throw new StartupException("the member stopped while starting");
     }
 
     /** Raft does not need Artery, so the member also starts if Artery cannot. */
@@ -127,21 +128,22 @@ public final class Node {
         var guardian = Guardian.create(this::member);
         try {
             var peers = PeerConfig.of(
-                    Ports.freeOnLoopback(),
-                    Parts.arteryUrls(config),
+                    PortCheck.freeOnLoopback(),
+                    ComponentSettings.arteryUrls(config),
                     config.places().peers().stream().allMatch(Url::secure));
-            return ActorSystems.create(guardian, Parts.SYSTEM_NAME, setup(peers, tls));
+            return ActorSystems.create(guardian, ComponentSettings.SYSTEM_NAME, setup(peers, tls));
         } catch (IOException | RemoteTransportException e) {
             log.atWarn()
                     .addKeyValue("error", e.getMessage())
                     .log("failed to start Artery; running without Pekko Cluster");
-            return ActorSystems.create(guardian, Parts.SYSTEM_NAME, setup(PeerConfig.withoutCluster(), tls));
+            return ActorSystems.create(
+                    guardian, ComponentSettings.SYSTEM_NAME, setup(PeerConfig.withoutCluster(), tls));
         }
     }
 
     private ActorSystemSetup setup(Config peers, PeerTls tls) {
         var classes = program.classes().orElseGet(Node.class::getClassLoader);
-        var settings = Parts.system(peers, program.overrides(), classes);
+        var settings = ComponentSettings.system(peers, program.overrides(), classes);
         var setup = ActorSystemSetup.create(
                 BootstrapSetup.create(Optional.of(classes), Optional.of(settings), Optional.empty()));
         setup = setup.withSetup(SSLEngineProviderSetup.create(system -> tls.forArtery()));
@@ -160,21 +162,24 @@ public final class Node {
     }
 
     private Behavior<Member.Command> member(MemberConfig memberConfig) {
-        var storage = Storage.DEFAULT.withEngine(Engine.of(config.history().backend()));
-        var parts = new MemberParts(environment, storage, program.network(network), metrics.member());
+        var storage = StorageSettings.DEFAULT.withEngine(
+                BackendFactory.of(config.history().backend()));
+        var parts = new MemberDependencies(environment, storage, program.network(network), metrics.member());
         return Member.create(memberConfig, parts, opened::complete, ready);
     }
 
-    private void openPeerPorts() throws StartException {
+    private void openPeerPorts() throws StartupException {
         var directory = system.systemActorOf(
                 ClusterDirectory.create(this::beforeMember, () -> opened.getNow(null), this::readyMember),
                 ClusterDirectory.NAME,
                 Props.empty());
         try {
             network.listen(
-                    StartLog.texts(config.places().peers()), system, ClusterEnquiry.responder(directory, system));
+                    StartupLog.texts(config.places().peers()),
+                    system,
+                    ClusterDirectoryClient.responder(directory, system));
         } catch (IOException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -188,24 +193,24 @@ public final class Node {
      * the cluster has given its place to an empty disk. If it learns later that it has bootstrapped a cluster that exists already,
      * it restarts within this process.
      *
-     * @throws StartException if it can not be started; whatever was started is stopped again
+     * @throws StartupException if it can not be started; whatever was started is stopped again
      */
-    public static Node start(NodeConfig config, Failpoints failpoints, Program program) throws StartException {
+    public static Node start(NodeConfig config, Failpoints failpoints, HostProcess program) throws StartupException {
         var existing = superseded(config);
         if (existing.isPresent()) {
             return start(
-                    SecondBootstrapWatch.rejoining(config, new SystemDisk(), existing.get()),
+                    DuplicateBootstrapMonitor.rejoining(config, new SystemDisk(), existing.get()),
                     failpoints,
                     program,
                     true);
         }
         try {
             return start(config, failpoints, program, false);
-        } catch (StartException e) {
+        } catch (StartupException e) {
             if (superseded(config).isPresent()) return start(config, failpoints, program);
             if (!e.isForMemoryLost() || config.founding().forceNew() || !hasOthers(config)) throw e;
             if (!config.founding().replaceLostDisks()) {
-                throw new StartException(
+                throw new StartupException(
                         e.getMessage() + "; the others have its data: move " + config.dataDir()
                                 + " aside and start this member again",
                         e);
@@ -218,36 +223,36 @@ public final class Node {
         }
     }
 
-    private static Optional<Marker.Members> superseded(NodeConfig config) {
+    private static Optional<MarkerFile.Members> superseded(NodeConfig config) {
         return config.founding().forceNew()
                 ? Optional.empty()
-                : Marker.SUPERSEDED.read(new SystemDisk(), config.dataDir());
+                : MarkerFile.SUPERSEDED.read(new SystemDisk(), config.dataDir());
     }
 
     private static boolean hasOthers(NodeConfig config) {
         try {
             return !InitialCluster.of(discovered(config)).others().isEmpty();
-        } catch (ConfigException | StartException e) {
+        } catch (ConfigException | StartupException e) {
             return false; // flags that were last checked at the first start
         }
     }
 
     /** Adds the founders that a discovery service knows, if the flags name such a service. Waits until all founders are there. */
-    private static NodeConfig discovered(NodeConfig config) throws StartException {
+    private static NodeConfig discovered(NodeConfig config) throws StartupException {
         var flags = config.founding().discovery();
         if (flags.isEmpty()) return config;
         try {
             return config.withFounders(Discovery.founders(
                     flags.get(), config.name(), config.places().advertisedPeers()));
         } catch (DiscoveryException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
     /** @param anew begin as if the disk were empty, in the cluster that exists */
-    private static Node start(NodeConfig given, Failpoints failpoints, Program program, boolean anew)
-            throws StartException {
-        var lifetime = new Lifetime();
+    private static Node start(NodeConfig given, Failpoints failpoints, HostProcess program, boolean anew)
+            throws StartupException {
+        var lifetime = new ShutdownThread();
         try {
             return start(given, failpoints, program, anew, lifetime);
         } catch (Throwable failure) {
@@ -256,8 +261,9 @@ public final class Node {
         }
     }
 
-    private static Node start(NodeConfig given, Failpoints failpoints, Program program, boolean anew, Lifetime lifetime)
-            throws StartException {
+    private static Node start(
+            NodeConfig given, Failpoints failpoints, HostProcess program, boolean anew, ShutdownThread lifetime)
+            throws StartupException {
         checkPorts(given.places());
         DataDir.prepare(given.dataDir());
         DataDir.claim(given.dataDir(), lifetime);
@@ -275,10 +281,10 @@ public final class Node {
             node.openPeerPorts();
             node.listeners.openMetrics(node::obstacle);
             var identity = cluster == null
-                    ? Identity.restarted(
+                    ? MemberIdentity.restarted(
                             config, owner.get().memberId(), owner.get().clusterId())
                     : node.arrive(cluster, anew);
-            StartLog.write(config, identity, owner.isPresent());
+            StartupLog.write(config, identity, owner.isPresent());
             node.run(identity);
             node.restartIfSuperseded(given, failpoints);
         } catch (Throwable e) { // Pekko also throws checked exceptions that it does not declare
@@ -301,31 +307,31 @@ public final class Node {
         }
     }
 
-    private static void checkPorts(NodeConfig.Places places) throws StartException {
+    private static void checkPorts(NodeConfig.Places places) throws StartupException {
         log.atInfo()
-                .addKeyValue("listen-peer-urls", StartLog.texts(places.peers()))
+                .addKeyValue("listen-peer-urls", StartupLog.texts(places.peers()))
                 .log("configuring peer listeners");
-        Ports.check(places.peers());
+        PortCheck.check(places.peers());
         log.atInfo()
-                .addKeyValue("listen-client-urls", StartLog.texts(places.clients()))
+                .addKeyValue("listen-client-urls", StartupLog.texts(places.clients()))
                 .log("configuring client listeners");
-        Ports.check(places.clients());
-        Ports.check(places.http());
-        Ports.check(places.metrics());
-        Ports.check(places.management());
+        PortCheck.check(places.clients());
+        PortCheck.check(places.http());
+        PortCheck.check(places.metrics());
+        PortCheck.check(places.management());
     }
 
-    private static InitialCluster initialCluster(NodeConfig config) throws StartException {
+    private static InitialCluster initialCluster(NodeConfig config) throws StartupException {
         try {
             return InitialCluster.of(config);
         } catch (ConfigException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private Identity arrive(InitialCluster cluster, boolean anew) throws StartException {
+    private MemberIdentity arrive(InitialCluster cluster, boolean anew) throws StartupException {
         var disk = anew ? DiskIdentity.unwritten(environment) : DiskIdentity.of(environment, config.walDir());
-        var arriving = new Arrival(cluster, new ClusterEnquiry(network), disk.disk(), !anew);
+        var arriving = new BootstrapOrJoin(cluster, new ClusterDirectoryClient(network), disk.disk(), !anew);
         arrival = arriving;
         var arrived = arriving.settle();
         if (anew) DataDir.setAside(config);
@@ -350,23 +356,24 @@ public final class Node {
         return arriving == null ? starting : arriving.answer();
     }
 
-    private void run(Identity identity) throws StartException {
+    private void run(MemberIdentity identity) throws StartupException {
         // Before the member begins: its reason is known before the actor system, which ends with it, has ended.
         ready.thenAccept(member -> member.ended().thenAccept(end -> onEnded(end, member.failure())));
-        system.tell(new Guardian.Begin(Parts.member(config, identity)));
-        MajorityWatch.start(system, () -> opened.getNow(null));
-        PlaceWatch.start(system, network, config, identity, () -> opened.getNow(null), new PlaceWatch.Listener() {
-            @Override
-            public void onRemoved() {
-                end(Exit.REMOVED, REMOVED);
-            }
+        system.tell(new Guardian.Begin(ComponentSettings.member(config, identity)));
+        QuorumMonitor.start(system, () -> opened.getNow(null));
+        MembershipMonitor.start(
+                system, network, config, identity, () -> opened.getNow(null), new MembershipMonitor.Listener() {
+                    @Override
+                    public void onRemoved() {
+                        end(NodeExit.REMOVED, REMOVED);
+                    }
 
-            @Override
-            public void onTaken(RuntimeException reason) {
-                if (!ready.completeExceptionally(reason)) end(Exit.FAILED, StartException.reason(reason));
-            }
-        });
-        var superseded = new StartException("this member has bootstrapped a cluster that exists already");
+                    @Override
+                    public void onTaken(RuntimeException reason) {
+                        if (!ready.completeExceptionally(reason)) end(NodeExit.FAILED, StartupException.reason(reason));
+                    }
+                });
+        var superseded = new StartupException("this member has bootstrapped a cluster that exists already");
         secondBootstrap.detected().whenComplete((marked, failure) -> ready.completeExceptionally(superseded));
         await(CompletableFuture.anyOf(opened, ready));
         var early = opened.join();
@@ -380,8 +387,8 @@ public final class Node {
         }
         await(secondBootstrap.idle()); // better to learn it before the first client writes
         if (secondBootstrap.detected().isDone()) throw superseded;
-        Marker.RESTORED.delete(environment, config.dataDir());
-        if (config.founding().forceNew()) Marker.SUPERSEDED.delete(environment, config.dataDir());
+        MarkerFile.RESTORED.delete(environment, config.dataDir());
+        if (config.founding().forceNew()) MarkerFile.SUPERSEDED.delete(environment, config.dataDir());
         prepareStop();
         program.beforeServing(this::stop);
         listeners.openClients(clients);
@@ -390,7 +397,7 @@ public final class Node {
     /** The new start reads the marker, and either rejoins the existing cluster or fails with advice for the operator. */
     private void restartIfSuperseded(NodeConfig given, Failpoints failpoints) {
         secondBootstrap.detected().whenComplete((marked, failure) -> {
-            if (failure != null) end(Exit.FAILED, StartException.reason(failure));
+            if (failure != null) end(NodeExit.FAILED, StartupException.reason(failure));
             else if (!stopping)
                 restart.begin(() -> {
                     shutDown();
@@ -404,14 +411,14 @@ public final class Node {
         return restart.successor().getNow(Optional.empty()).map(Node::current).orElse(this);
     }
 
-    private <T> T await(CompletableFuture<T> stage) throws StartException {
+    private <T> T await(CompletableFuture<T> stage) throws StartupException {
         try {
             return stage.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof MemberRemovedException) end(Exit.REMOVED, REMOVED);
-            throw StartException.because(e.getCause() == null ? e : e.getCause());
+            if (e.getCause() instanceof MemberRemovedException) end(NodeExit.REMOVED, REMOVED);
+            throw StartupException.because(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
-            throw new StartException("interrupted", e);
+            throw new StartupException("interrupted", e);
         }
     }
 
@@ -433,9 +440,10 @@ public final class Node {
                 .addKeyValue("name", config.name())
                 .addKeyValue("data-dir", config.dataDir())
                 .addKeyValue(
-                        "advertise-peer-urls", StartLog.texts(config.places().advertisedPeers()))
+                        "advertise-peer-urls", StartupLog.texts(config.places().advertisedPeers()))
                 .addKeyValue(
-                        "advertise-client-urls", StartLog.texts(config.places().advertisedClients()))
+                        "advertise-client-urls",
+                        StartupLog.texts(config.places().advertisedClients()))
                 .log("closing etcd server");
         var phases = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
         // The result of the last phase never completes if the dispatcher that would complete it has already stopped.
@@ -457,21 +465,22 @@ public final class Node {
         return AskPattern.<Object, Done>ask(system, Member.Stop::new, MEMBER_STOP, system.scheduler());
     }
 
-    private void onEnded(MemberEnd end, @Nullable Throwable failure) {
+    private void onEnded(ExitReason end, @Nullable Throwable failure) {
         switch (end) {
             case STOPPED -> {} // asked for, or the actor system ends, which says so itself
-            case REMOVED -> end(Exit.REMOVED, REMOVED);
-            case FAILED -> end(Exit.FAILED, failure == null ? "the member failed" : StartException.reason(failure));
+            case REMOVED -> end(NodeExit.REMOVED, REMOVED);
+            case FAILED ->
+                end(NodeExit.FAILED, failure == null ? "the member failed" : StartupException.reason(failure));
         }
     }
 
     private void onTerminated() {
-        if (ready.completeExceptionally(new StartException("the member stopped while starting"))) return;
-        if (!ready.isCompletedExceptionally()) end(Exit.FAILED, "the actor system has ended");
+        if (ready.completeExceptionally(new StartupException("the member stopped while starting"))) return;
+        if (!ready.isCompletedExceptionally()) end(NodeExit.FAILED, "the actor system has ended");
     }
 
     /** Ends the member after a failure or removal, unless it is ending already. */
-    private void end(Exit exit, String reason) {
+    private void end(NodeExit exit, String reason) {
         if (stopping) return;
         stopping = true;
         program.ended(exit, reason);

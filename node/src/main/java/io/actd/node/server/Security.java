@@ -1,14 +1,14 @@
 package io.actd.node.server;
 
-import io.actd.grpc.auth.LoginConfig;
-import io.actd.grpc.auth.Tokens;
 import io.actd.actors.member.MemberApi;
-import io.actd.node.config.Logins;
+import io.actd.grpc.auth.AuthConfig;
+import io.actd.grpc.auth.TokenProvider;
+import io.actd.node.config.AuthSettings;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.BadValueException;
 import io.actd.node.flag.Url;
 import io.actd.node.log.AuditFile;
-import io.actd.node.tls.SelfSigned;
+import io.actd.node.tls.SelfSignedCertificate;
 import io.actd.node.tls.TlsContext;
 import io.actd.node.tls.TlsException;
 import io.actd.node.tls.TlsSettings;
@@ -33,11 +33,11 @@ import org.slf4j.LoggerFactory;
  * @param audit empty if no calls are recorded
  */
 record Security(
-        Optional<TlsContext> clients, Optional<TlsContext> peers, LoginConfig logins, Optional<AuditFile> audit) {
+        Optional<TlsContext> clients, Optional<TlsContext> peers, AuthConfig logins, Optional<AuditFile> audit) {
     private static final Logger log = LoggerFactory.getLogger(Security.class);
 
     /** Reads all files, or makes self-signed ones below the data directory, which must be there (spec OP-116). */
-    static Security open(NodeConfig config) throws StartException {
+    static Security open(NodeConfig config) throws StartupException {
         var places = config.places();
         var clientUrls = Stream.of(places.clients(), places.http(), places.metrics())
                 .flatMap(List::stream)
@@ -56,30 +56,32 @@ record Security(
         return context(config, "peer", config.security().peers(), hosts);
     }
 
-    private static Optional<AuditFile> audit(NodeConfig config) throws StartException {
+    private static Optional<AuditFile> audit(NodeConfig config) throws StartupException {
         if (config.audit().isEmpty()) return Optional.empty();
         var settings = config.audit().get();
         try {
             return Optional.of(new AuditFile(settings));
         } catch (IOException e) {
-            throw new StartException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
+            throw new StartupException("--audit-log " + settings.file() + ": " + e.getMessage(), e);
         }
     }
 
-    private static LoginConfig logins(Logins logins) throws StartException {
+    private static AuthConfig logins(AuthSettings logins) throws StartupException {
         try {
             var jwt = logins.jwt().orElse(null);
-            Tokens tokens = jwt != null
+            TokenProvider tokens = jwt != null
                     ? TokenKeys.read(jwt.method(), jwt.publicKey(), jwt.privateKey(), jwt.life())
-                    : logins.simpleTokenLife().<Tokens>map(Tokens.Simple::new).orElse(Tokens.None.INSTANCE);
-            return new LoginConfig(tokens, logins.certificates(), logins.bcryptCost());
+                    : logins.simpleTokenLife()
+                            .<TokenProvider>map(TokenProvider.Simple::new)
+                            .orElse(TokenProvider.None.INSTANCE);
+            return new AuthConfig(tokens, logins.certificates(), logins.bcryptCost());
         } catch (TlsException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
     private static Optional<TlsContext> open(NodeConfig config, String side, TlsSettings settings, List<Url> urls)
-            throws StartException {
+            throws StartupException {
         var secure = urls.stream()
                 .filter(Url::secure)
                 .map(url -> url.unix() ? "localhost" : url.host())
@@ -88,7 +90,7 @@ record Security(
         try {
             return Optional.of(context(config, side, settings, secure));
         } catch (TlsException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -96,8 +98,8 @@ record Security(
             throws TlsException {
         if (!settings.selfSigned()) return TlsContext.open(settings);
         var directory = config.dataDir().resolve("fixtures").resolve(side);
-        return TlsContext.open(
-                settings.with(SelfSigned.in(directory, hosts, config.security().selfSignedYears())));
+        return TlsContext.open(settings.with(
+                SelfSignedCertificate.in(directory, hosts, config.security().selfSignedYears())));
     }
 
     /**

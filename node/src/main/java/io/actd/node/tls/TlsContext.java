@@ -1,7 +1,7 @@
 package io.actd.node.tls;
 
 import com.google.common.base.Suppliers;
-import io.actd.grpc.transport.Endpoint;
+import io.actd.grpc.transport.ListenEndpoint;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
@@ -105,7 +105,7 @@ public final class TlsContext {
             FileStamp stamp, @Nullable KeyMaterial own, @Nullable KeyMaterial outgoing, @Nullable X509CRL revoked)
             throws TlsException {
         try {
-            var trust = new TrustManager[] {Trust.of(settings, trustedCa, revoked)};
+            var trust = new TrustManager[] {CertificateVerifier.of(settings, trustedCa, revoked)};
             var serving = context(own, trust);
             var calling = outgoing == null ? serving : context(outgoing, trust);
             // Lazy, because peers do not need the native library.
@@ -133,7 +133,7 @@ public final class TlsContext {
                         .clientAuth(clientAuth)
                         .protocols(protocol.versions())
                         .ciphers(protocol.cipherSuites().isEmpty() ? null : protocol.cipherSuites())
-                        .applicationProtocolConfig(Endpoint.ALPN)
+                        .applicationProtocolConfig(ListenEndpoint.ALPN)
                         .build();
             } catch (SSLException e) {
                 log.atWarn()
@@ -147,7 +147,7 @@ public final class TlsContext {
                 false,
                 List.of(parameters.getCipherSuites()),
                 IdentityCipherSuiteFilter.INSTANCE,
-                Endpoint.ALPN,
+                ListenEndpoint.ALPN,
                 clientAuth,
                 parameters.getProtocols(),
                 false);

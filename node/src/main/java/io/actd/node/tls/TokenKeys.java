@@ -1,6 +1,6 @@
 package io.actd.node.tls;
 
-import io.actd.grpc.auth.SignedTokens;
+import io.actd.grpc.auth.JwtTokenProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Key;
@@ -31,8 +31,8 @@ public final class TokenKeys {
      * @param method as JWT names it, e.g. {@code RS256}
      * @throws TlsException if a file is missing or damaged, or its key is of no use for the method
      */
-    public static SignedTokens read(String method, Optional<Path> publicFile, Optional<Path> privateFile, Duration life)
-            throws TlsException {
+    public static JwtTokenProvider read(
+            String method, Optional<Path> publicFile, Optional<Path> privateFile, Duration life) throws TlsException {
         var file = privateFile.or(() -> publicFile).orElseThrow();
         Key signing;
         Key checking;
@@ -47,7 +47,7 @@ public final class TokenKeys {
                     : PemFiles.publicKey(publicFile.orElseThrow());
         }
         try {
-            return new SignedTokens(method, signing, checking, life);
+            return new JwtTokenProvider(method, signing, checking, life);
         } catch (IllegalArgumentException e) {
             throw new TlsException("--auth-token: " + file + " is of no use for " + method + ": " + e.getMessage(), e);
         }

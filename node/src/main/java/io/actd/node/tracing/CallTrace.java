@@ -16,7 +16,7 @@ final class CallTrace implements Trace {
     private final Tracing tracing;
     private final Span span;
     private final Context context;
-    private final Times times;
+    private final SpanTimestamp times;
     private long requestId;
     private long proposedNanos;
     private long persistedNanos;
@@ -24,7 +24,7 @@ final class CallTrace implements Trace {
     /** Written last, read first. */
     private volatile long appliedNanos;
 
-    CallTrace(Tracing tracing, Span span, Context context, Times times) {
+    CallTrace(Tracing tracing, Span span, Context context, SpanTimestamp times) {
         this.tracing = tracing;
         this.span = span;
         this.context = context;

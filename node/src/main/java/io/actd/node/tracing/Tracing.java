@@ -44,8 +44,8 @@ public final class Tracing implements AutoCloseable {
 
     private final SdkTracerProvider provider;
     private final Tracer tracer;
-    private final Milestones persisted = new Milestones();
-    private final Milestones committed = new Milestones();
+    private final IndexTimestamps persisted = new IndexTimestamps();
+    private final IndexTimestamps committed = new IndexTimestamps();
     /** Calls whose command is on its way, by request id. */
     private final Map<Long, CallTrace> underWay = new ConcurrentHashMap<>();
 
@@ -95,7 +95,7 @@ public final class Tracing implements AutoCloseable {
         var context = parent == null
                 ? Context.root()
                 : W3CTraceContextPropagator.getInstance().extract(Context.root(), parent, HEADER);
-        var times = Times.now();
+        var times = SpanTimestamp.now();
         var span = tracer.spanBuilder(method)
                 .setSpanKind(SpanKind.SERVER)
                 .setParent(context)

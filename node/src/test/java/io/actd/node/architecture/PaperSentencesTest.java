@@ -45,7 +45,7 @@ class PaperSentencesTest {
     @Test
     void testsNamed_areThere() throws IOException {
         var tests = tests();
-        var promises = Files.readString(RULES.resolve("java/io/actd/raft/Promises.java"));
+        var promises = Files.readString(RULES.resolve("java/io/actd/raft/SafetyChecker.java"));
         var missing = new TreeSet<String>();
         for (var row : rows()) {
             note(missing, row, TEST, name -> isThere(tests.getOrDefault(name.group(1), ""), name.group(2)));

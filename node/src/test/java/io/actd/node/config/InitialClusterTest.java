@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.identity.Marker;
-import io.actd.actors.bootstrap.RunningCluster;
+import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.member.MemberConfig.Start;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.ConfigException;
 import io.actd.node.flag.FlagTable;
-import io.actd.protocol.api.Member;
+import io.actd.persistence.identity.MarkerFile;
 import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.api.Member;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class InitialClusterTest {
         return Member.newBuilder().setID(id).addAllPeerURLs(List.of(peerUrls)).build();
     }
 
-    private static String refusal(RunningCluster running) throws Exception {
+    private static String refusal(ClusterDescription running) throws Exception {
         var joining = joining();
         return assertThrows(ConfigException.class, () -> joining.joined(running))
                 .getMessage();
@@ -64,7 +64,7 @@ class InitialClusterTest {
                 List.of("http://127.0.0.1:2"),
                 "c",
                 List.of("http://127.0.0.1:3"));
-        var restored = new Marker.Members("a", urls);
+        var restored = new MarkerFile.Members("a", urls);
         checkRestored(restored, "--name=a", THREE, "--initial-cluster-token=other");
         checkRestored(restored, "--name=a");
         checkRestored(restored, "--name=a", "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2");
@@ -74,7 +74,7 @@ class InitialClusterTest {
         assertThrows(ConfigException.class, () -> checkRestored(restored, "--name=a", THREE + ",d=http://127.0.0.1:4"));
     }
 
-    private static void checkRestored(Marker.Members restored, String... args) throws Exception {
+    private static void checkRestored(MarkerFile.Members restored, String... args) throws Exception {
         InitialCluster.checkRestored(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of(args))), restored);
     }
 
@@ -102,7 +102,7 @@ class InitialClusterTest {
 
     @Test
     void joiningMember_isTheOneOfItsUrls() throws Exception {
-        var running = new RunningCluster(
+        var running = new ClusterDescription(
                 7,
                 "3.6.0",
                 List.of(
@@ -119,14 +119,15 @@ class InitialClusterTest {
 
     @Test
     void othersThanListed_areRefused() throws Exception {
-        var two = new RunningCluster(7, "", List.of(member(1, "http://127.0.0.1:1"), member(2, "http://127.0.0.1:2")));
+        var two = new ClusterDescription(
+                7, "", List.of(member(1, "http://127.0.0.1:1"), member(2, "http://127.0.0.1:2")));
         assertEquals(
                 "error validating peerURLs {ClusterID:7 Members:["
                         + "&{ID:1 RaftAttributes:{PeerURLs:[http://127.0.0.1:1] IsLearner:false} Attributes:{Name: ClientURLs:[]}} "
                         + "&{ID:2 RaftAttributes:{PeerURLs:[http://127.0.0.1:2] IsLearner:false} Attributes:{Name: ClientURLs:[]}}"
                         + "] RemovedMemberIDs:[]}: member count is unequal",
                 refusal(two));
-        var strangers = new RunningCluster(
+        var strangers = new ClusterDescription(
                 7,
                 "",
                 List.of(
@@ -141,7 +142,7 @@ class InitialClusterTest {
 
     @Test
     void moreLearnersThanAllowed_areNotJoined() throws Exception { // spec OP-36
-        var learners = new RunningCluster(
+        var learners = new ClusterDescription(
                 7,
                 "",
                 List.of(
@@ -174,10 +175,11 @@ class InitialClusterTest {
     @Test
     void forcedNewCluster_isAskedForByFlag() throws Exception { // spec OP-52
         var config = NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of("--force-new-cluster")));
-        assertEquals(Start.FORCE_NEW_CLUSTER, Identity.restarted(config, 1, 2).start());
+        assertEquals(
+                Start.FORCE_NEW_CLUSTER, MemberIdentity.restarted(config, 1, 2).start());
         assertEquals(
                 Start.FOUND,
-                Identity.restarted(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
+                MemberIdentity.restarted(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
                         .start());
     }
 }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.actd.node.Actd;
-import io.actd.node.server.StartException;
-import io.actd.testkit.Authority;
+import io.actd.node.server.StartupException;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
@@ -81,7 +81,8 @@ class DiscoveryTest {
 
     private static String refusal(String name, String token) throws IOException {
         var flags = flags(name, token);
-        var refused = assertThrows(StartException.class, () -> Actd.start(flags).close());
+        var refused =
+                assertThrows(StartupException.class, () -> Actd.start(flags).close());
         return String.valueOf(refused.getMessage());
     }
 
@@ -95,7 +96,7 @@ class DiscoveryTest {
                     () -> {
                         try {
                             return Actd.start(flags);
-                        } catch (StartException e) {
+                        } catch (StartupException e) {
                             throw new IllegalStateException(e);
                         }
                     },
@@ -121,7 +122,7 @@ class DiscoveryTest {
 
     @Test
     void registryWithTlsAndUsers_isReached() throws Exception {
-        new Authority(dir, "ca.crt").issue("own", "own", "127.0.0.1");
+        new TestCa(dir, "ca.crt").issue("own", "own", "127.0.0.1");
         var own = flags("secure");
         own.putAll(Map.of(
                 "listen-client-urls",

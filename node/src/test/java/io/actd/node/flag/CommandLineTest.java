@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CommandLineTest {
     private final FlagTable table = FlagTable.load();
 
-    private Settings parse(String... args) throws Exception {
+    private FlagValues parse(String... args) throws Exception {
         return CommandLine.parse(table, List.of(args));
     }
 

@@ -16,7 +16,7 @@ class ConfigFileTest {
     @TempDir
     Path dir;
 
-    private Settings read(String yaml) throws Exception {
+    private FlagValues read(String yaml) throws Exception {
         return ConfigFile.read(FlagTable.load(), Files.writeString(dir.resolve("etcd.yaml"), yaml));
     }
 

@@ -70,7 +70,7 @@ class LogLineTest {
     void errors_have_error_and_stacktrace_and_fatal_is_a_level() throws IOException {
         var file = to("info", false);
         log.atError()
-                .addMarker(Levels.FATAL)
+                .addMarker(LogLevels.FATAL)
                 .setCause(new IllegalStateException("bad"))
                 .log("m");
         var line = new ObjectMapper().readTree(file.toFile());

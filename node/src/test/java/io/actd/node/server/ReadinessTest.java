@@ -2,8 +2,8 @@ package io.actd.node.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.persistence.environment.Failpoints;
 import io.actd.node.config.NodeConfig;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.testkit.MemberFlags;
 import io.actd.testkit.Ports;
 import java.net.URI;
@@ -32,14 +32,14 @@ class ReadinessTest {
         flags.put("listen-management-urls", management);
         var config = NodeConfig.parse(flags);
         var beforeServing = new ArrayList<String>();
-        var node = Node.start(config, new Failpoints(), new Program() {
+        var node = Node.start(config, new Failpoints(), new HostProcess() {
             @Override
             public void beforeServing(Runnable stop) {
                 beforeServing.addAll(passingChecks());
             }
 
             @Override
-            public void ended(Exit exit, String reason) {}
+            public void ended(NodeExit exit, String reason) {}
         });
         try {
             assertEquals(liveness(), beforeServing);

@@ -4,18 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
+import io.actd.actors.peer.PeerConfig;
+import io.actd.actors.peer.PeerMetrics;
+import io.actd.actors.peer.TcpNetwork;
+import io.actd.node.config.NodeConfig;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.node.config.NodeConfig;
-import io.actd.actors.peer.PeerConfig;
-import io.actd.actors.peer.PeerMetrics;
-import io.actd.actors.peer.TcpNetwork;
 import io.actd.protocol.join.ClusterAnswer;
 import io.actd.protocol.join.ClusterQuestion;
-import io.actd.testkit.Authority;
 import io.actd.testkit.Ports;
+import io.actd.testkit.TestCa;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +86,7 @@ class PeerTlsTest {
     })
     void clientCertificate_mustNameTheSourceAddressOrAMemberOrNoHost(String host, boolean accepted, String version)
             throws Exception { // spec OP-113
-        var authority = new Authority(dir, "ca.crt");
+        var authority = new TestCa(dir, "ca.crt");
         authority.issue("server", "server", "127.0.0.1");
         authority.issue("client", "client", host.isEmpty() ? new String[0] : new String[] {host});
         var url = "https://127.0.0.1:" + Ports.free();
@@ -95,8 +95,8 @@ class PeerTlsTest {
 
     @Test
     void clientWithAnotherCaOrWithoutTls_isRejected() throws Exception {
-        new Authority(dir, "ca.crt").issue("server", "server", "127.0.0.1");
-        new Authority(dir, "other-ca.crt").issue("client", "client", "127.0.0.1");
+        new TestCa(dir, "ca.crt").issue("server", "server", "127.0.0.1");
+        new TestCa(dir, "other-ca.crt").issue("client", "client", "127.0.0.1");
         var address = "://127.0.0.1:" + Ports.free();
         assertAccepted(false, "https" + address, "https" + address, "TLS1.3");
         assertAccepted(false, "https" + address, "http" + address, "TLS1.3");
@@ -106,7 +106,7 @@ class PeerTlsTest {
     @ParameterizedTest
     @CsvSource({"etcd_1, etcd_1, true", "etcd_1, etcd_2, false", "m1.test., m1.test, true", "m1.test, m2.test, false"})
     void serverCertificate_mustNameTheHostOfTheUrl(String host, String certified, boolean accepted) throws Exception {
-        var authority = new Authority(dir, "ca.crt");
+        var authority = new TestCa(dir, "ca.crt");
         authority.issue("server", "server", certified);
         authority.issue("client", "client");
         var url = "unixs://" + dir.resolve(host + ":1");

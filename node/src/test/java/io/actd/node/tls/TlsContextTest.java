@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.actd.grpc.auth.CommonName;
-import io.actd.testkit.Authority;
+import io.actd.testkit.TestCa;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContext;
 import java.nio.file.Files;
@@ -35,11 +35,11 @@ class TlsContextTest {
     @TempDir
     Path directory;
 
-    private Authority authority;
+    private TestCa authority;
 
     @BeforeEach
     void certificates() {
-        authority = new Authority(directory, "ca.crt");
+        authority = new TestCa(directory, "ca.crt");
         authority.issue("server", "server", "127.0.0.1", "*.example.com");
         authority.issue("client", "alice", "alice.example.com");
     }
@@ -96,11 +96,11 @@ class TlsContextTest {
     void certificateOfAnotherHost_orOfAnotherAuthority_isRefused() throws Exception {
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
-        ((Logger) LoggerFactory.getLogger(Trust.class)).addAppender(lines);
+        ((Logger) LoggerFactory.getLogger(CertificateVerifier.class)).addAppender(lines);
         var server = TlsContext.open(settings("server"));
         var client = TlsContext.open(settings("client"));
         assertThrows(SSLException.class, () -> greet(client.client("example.org", 1), server.server()));
-        new Authority(directory, "other-ca.crt").issue("stranger", "alice", "127.0.0.1");
+        new TestCa(directory, "other-ca.crt").issue("stranger", "alice", "127.0.0.1");
         var stranger = TlsContext.open(settings("stranger"));
         assertThrows(SSLException.class, () -> greet(stranger.client("127.0.0.1", 1), server.server()));
         assertTrue(lines.list.getFirst().getMessage().startsWith("rejected connection"), lines.list.toString());
@@ -169,7 +169,7 @@ class TlsContextTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "RSA,2048,false", "EC,384,true", "EC,384,false", "Ed25519,0,true"})
     void keysOfAllKinds_areRead(String algorithm, int bits, boolean pkcs8) throws Exception {
-        authority.issue("kind", "kind", Duration.ofDays(1), Authority.keys(algorithm, bits), pkcs8, "127.0.0.1");
+        authority.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), pkcs8, "127.0.0.1");
         var client = TlsContext.open(settings("client"));
         greet(client.client("127.0.0.1", 1), TlsContext.open(settings("kind")).server());
     }
@@ -181,7 +181,7 @@ class TlsContextTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048,true", "EC,384,true", "EC,521,false", "Ed25519,0,false"})
     void clientPort_usesOpenSslForTheKeysThatItSupports(String algorithm, int bits, boolean openSsl) throws Exception {
-        authority.issue("kind", "kind", Duration.ofDays(1), Authority.keys(algorithm, bits), true, "127.0.0.1");
+        authority.issue("kind", "kind", Duration.ofDays(1), TestCa.keys(algorithm, bits), true, "127.0.0.1");
         var client = TlsContext.open(settings("client"));
         var server = TlsContext.open(settings("kind"));
         assertEquals(openSsl, server.clientPort() instanceof OpenSslContext);
@@ -226,9 +226,9 @@ class TlsContextTest {
 
     @Test
     void selfSignedCertificate_isMadeOnceAndServes() throws Exception {
-        var made = SelfSigned.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1);
+        var made = SelfSignedCertificate.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1);
         var before = Files.readString(made.certificate());
-        assertEquals(made, SelfSigned.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1));
+        assertEquals(made, SelfSignedCertificate.in(directory.resolve("fixtures"), List.of("127.0.0.1"), 1));
         assertEquals(before, Files.readString(made.certificate()));
         var settings = new TlsSettings(
                 Optional.of(made),
@@ -250,7 +250,7 @@ class TlsContextTest {
 
     @Test
     void uselessFiles_areNamedWithTheReason() throws Exception {
-        authority.issue("expired", "x", Duration.ofMinutes(-1), Authority.keys("EC", 256), true);
+        authority.issue("expired", "x", Duration.ofMinutes(-1), TestCa.keys("EC", 256), true);
         Files.writeString(directory.resolve("empty.crt"), "");
         Files.copy(directory.resolve("client.crt"), directory.resolve("mixed.crt"));
         Files.copy(directory.resolve("server.key"), directory.resolve("mixed.key"));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.grpc.auth.SignedTokens;
-import io.actd.persistence.state.Identity;
-import io.actd.testkit.Authority;
+import io.actd.grpc.auth.JwtTokenProvider;
+import io.actd.persistence.state.AuthInfo;
+import io.actd.testkit.TestCa;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,18 +23,18 @@ class TokenKeysTest {
     @TempDir
     private Path dir;
 
-    private Authority authority;
+    private TestCa authority;
 
     @BeforeEach
     void begin() {
-        authority = new Authority(dir, "ca.crt");
+        authority = new TestCa(dir, "ca.crt");
     }
 
     private Optional<Path> file(String name) {
         return name.isEmpty() ? Optional.empty() : Optional.of(dir.resolve(name));
     }
 
-    private SignedTokens read(String method, String publicKey, String privateKey) throws TlsException {
+    private JwtTokenProvider read(String method, String publicKey, String privateKey) throws TlsException {
         return TokenKeys.read(method, file(publicKey), file(privateKey), Duration.ofMinutes(5));
     }
 
@@ -42,7 +42,7 @@ class TokenKeysTest {
     @CsvSource({"RS256,RSA,2048", "PS512,RSA,2048", "ES256,EC,256", "ES512,EC,521", "EdDSA,Ed25519,0"})
     void a_private_key_is_enough_and_the_public_one_only_checks(String method, String algorithm, int bits)
             throws Exception {
-        var pair = Authority.keys(algorithm, bits);
+        var pair = TestCa.keys(algorithm, bits);
         authority.issue("own", "x", Duration.ofDays(1), pair, true);
         authority.write("own.pub", pair.getPublic());
         var signing = read(method, "", "own.key");
@@ -53,7 +53,7 @@ class TokenKeysTest {
             assertFalse(checking.canIssue());
             assertEquals(signing.check(token), checking.check(token));
         }
-        assertEquals(new Identity("alice", 7), signing.check(token));
+        assertEquals(new AuthInfo("alice", 7), signing.check(token));
     }
 
     @Test
@@ -62,13 +62,13 @@ class TokenKeysTest {
         // Made with another library: {"username":"alice","revision":7}, no end.
         var foreign =
                 "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJ1c2VybmFtZSI6ImFsaWNlIiwicmV2aXNpb24iOjd9.eQaOTMd9xSfiZ5TJwvt3S_jZbZKqdvsyc1N6b4Iysvs";
-        assertEquals(new Identity("alice", 7), read("HS256", "", "secret").check(foreign));
+        assertEquals(new AuthInfo("alice", 7), read("HS256", "", "secret").check(foreign));
     }
 
     @Test
     void what_is_of_no_use_is_named() {
         authority.issue("ec", "x");
-        authority.write("other.pub", Authority.keys("EC", 256).getPublic());
+        authority.write("other.pub", TestCa.keys("EC", 256).getPublic());
         assertRefused("open " + dir.resolve("none.key") + ": no such file", "ES256", "", "none.key");
         assertRefused(dir.resolve("ec.key") + " is of no use for RS256", "RS256", "", "ec.key");
         assertRefused(dir.resolve("ec.key") + " is of no use for ES512", "ES512", "", "ec.key");

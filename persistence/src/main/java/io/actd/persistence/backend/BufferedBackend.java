@@ -3,9 +3,6 @@ package io.actd.persistence.backend;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -25,10 +22,10 @@ public final class BufferedBackend implements AutoCloseable {
     // Reads look for a row in `pending`, then in `flushing`, then in the engine. A flush reaches the engine before its
     // layer is dropped here, so a reader that takes the layers first and asks the engine later misses nothing.
     private static final class Layers {
-        private final Layer pending;
+        private final WriteBuffer pending;
         private final @Nullable Flush flushing;
 
-        Layers(Layer pending, @Nullable Flush flushing) {
+        Layers(WriteBuffer pending, @Nullable Flush flushing) {
             this.pending = pending;
             this.flushing = flushing;
         }
@@ -38,7 +35,7 @@ public final class BufferedBackend implements AutoCloseable {
 
     private final Backend engine;
     private final Failpoints failpoints;
-    private volatile Layers layers = new Layers(new Layer(), null);
+    private volatile Layers layers = new Layers(new WriteBuffer(), null);
 
     public BufferedBackend(Backend engine, Failpoints failpoints) {
         this.engine = engine;
@@ -47,11 +44,11 @@ public final class BufferedBackend implements AutoCloseable {
 
     public void put(Bucket bucket, byte[] key, byte[] value) {
         // An empty array of the caller must not be mistaken for the mark of a deletion.
-        layers.pending.put(bucket, key, value == Layer.DELETED ? new byte[0] : value);
+        layers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
     }
 
     public void delete(Bucket bucket, byte[] key) {
-        layers.pending.put(bucket, key, Layer.DELETED);
+        layers.pending.put(bucket, key, WriteBuffer.DELETED);
     }
 
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
@@ -59,7 +56,7 @@ public final class BufferedBackend implements AutoCloseable {
         var value = seen.pending.get(bucket, key);
         if (value == null && seen.flushing != null) value = seen.flushing.layer.get(bucket, key);
         if (value == null) return engine.get(bucket, key);
-        return value == Layer.DELETED ? null : value;
+        return value == WriteBuffer.DELETED ? null : value;
     }
 
     /** As {@link Backend#scan}, buffered rows included; rows buffered during the scan may or may not be seen. */
@@ -123,15 +120,15 @@ public final class BufferedBackend implements AutoCloseable {
 
     /** Bytes of heap that the rows waiting to be flushed take. */
     public long bufferedBytes() {
-        return sum(Layer::heapBytes);
+        return sum(WriteBuffer::heapBytes);
     }
 
     /** Engine size plus what is buffered. */
     public long sizeBytes() {
-        return engine.sizeBytes() + sum(Layer::bytes);
+        return engine.sizeBytes() + sum(WriteBuffer::bytes);
     }
 
-    private long sum(ToLongFunction<Layer> bytes) {
+    private long sum(ToLongFunction<WriteBuffer> bytes) {
         var seen = layers;
         return bytes.applyAsLong(seen.pending) + (seen.flushing == null ? 0 : bytes.applyAsLong(seen.flushing.layer));
     }
@@ -145,10 +142,10 @@ public final class BufferedBackend implements AutoCloseable {
         var underWay = layers.flushing;
         if (underWay != null) underWay.run();
         var revisions = new WriteBatch();
-        var others = new Layer();
+        var others = new WriteBuffer();
         for (var row : layers.pending.toBatch().rows()) {
             if (row.bucket() == Bucket.KEY) revisions.rows().add(row);
-            else others.put(row.bucket(), row.key(), row.value() == null ? Layer.DELETED : row.value());
+            else others.put(row.bucket(), row.key(), row.value() == null ? WriteBuffer.DELETED : row.value());
         }
         if (revisions.isEmpty() || !engine.stage(revisions)) return;
         layers = new Layers(others, null);
@@ -168,7 +165,7 @@ public final class BufferedBackend implements AutoCloseable {
         if (seen.flushing != null) throw new IllegalStateException("the flush before has not ended");
         if (seen.pending.isEmpty()) return null;
         var flush = new Flush(seen.pending);
-        layers = new Layers(new Layer(), flush);
+        layers = new Layers(new WriteBuffer(), flush);
         return flush;
     }
 
@@ -194,10 +191,10 @@ public final class BufferedBackend implements AutoCloseable {
 
     /** A cut of the buffer on its way to the engine. */
     public final class Flush implements Runnable {
-        private final Layer layer;
+        private final WriteBuffer layer;
         private boolean done;
 
-        Flush(Layer layer) {
+        Flush(WriteBuffer layer) {
             this.layer = layer;
         }
 

@@ -3,9 +3,6 @@ package io.actd.persistence.backend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,13 +62,13 @@ public final class LevelDbBackend implements Backend {
 
     private record Size(long bytes, long takenNanos) {}
 
-    private final Library library;
+    private final StorageEngine library;
     private final DB db;
     private final File directory;
     private final Clock clock;
     private final Disk disk;
     private final Duration closePatience;
-    private final UseGuard guard = new UseGuard();
+    private final NativeResourceGuard guard = new NativeResourceGuard();
     private volatile @Nullable Size lastSize;
 
     private volatile List<String> syncedLogs = List.of();
@@ -83,7 +80,8 @@ public final class LevelDbBackend implements Backend {
     /** Bytes that are only in LevelDB's log and not synced. Used only by the thread that writes without sync. */
     private long unsyncedBytes;
 
-    private LevelDbBackend(Library library, DB db, File directory, Clock clock, Disk disk, Duration closePatience) {
+    private LevelDbBackend(
+            StorageEngine library, DB db, File directory, Clock clock, Disk disk, Duration closePatience) {
         this.library = library;
         this.db = db;
         this.directory = directory;
@@ -102,9 +100,9 @@ public final class LevelDbBackend implements Backend {
      * @param disk asked for the space that is left and to sync the directory, nothing else
      * @param wanted empty: the library that made the store; for a new store, the best library for this machine
      */
-    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<Library> wanted) {
-        var maker = Library.of(directory.toFile());
-        var library = wanted.or(() -> maker).orElseGet(Library::ofThisMachine);
+    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> wanted) {
+        var maker = StorageEngine.of(directory.toFile());
+        var library = wanted.or(() -> maker).orElseGet(StorageEngine::ofThisMachine);
         if (maker.isPresent() && maker.get() != library) {
             throw new UncheckedIOException(new IOException("the store in " + directory + " was made by " + maker.get()
                     + ": start with --backend=" + maker.get().name().toLowerCase(Locale.ROOT)));
@@ -118,7 +116,7 @@ public final class LevelDbBackend implements Backend {
     }
 
     static LevelDbBackend open(
-            Path directory, Clock clock, Disk disk, Duration closePatience, Library library, Opener opener) {
+            Path directory, Clock clock, Disk disk, Duration closePatience, StorageEngine library, Opener opener) {
         var options = new Options()
                 .createIfMissing(true)
                 .writeBufferSize(WRITE_BUFFER_BYTES)
@@ -126,7 +124,7 @@ public final class LevelDbBackend implements Backend {
                 .compressionType(CompressionType.NONE);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
-            if (library == Library.LEVELDB) LevelDbLogs.check(new SystemDisk(), directory);
+            if (library == StorageEngine.LEVELDB) LevelDbLogVerifier.check(new SystemDisk(), directory);
             var db = opener.open(directory.toFile(), options);
             finishOpening(db, library, disk, directory);
             return new LevelDbBackend(library, db, directory.toFile(), clock, disk, closePatience);
@@ -145,10 +143,10 @@ public final class LevelDbBackend implements Backend {
         return open(other, clock, disk, Optional.of(library));
     }
 
-    private static void finishOpening(DB db, Library library, Disk disk, Path directory) throws IOException {
+    private static void finishOpening(DB db, StorageEngine library, Disk disk, Path directory) throws IOException {
         try {
-            if (library == Library.LEVELDB)
-                LevelDbIndexes.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
+            if (library == StorageEngine.LEVELDB)
+                LevelDbIndexVerifier.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
             disk.syncDirectory(directory);
         } catch (IOException e) {
             db.close();
@@ -238,7 +236,7 @@ public final class LevelDbBackend implements Backend {
                 // Once in the log, once in a table.
                 requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
                 if (sync && unsyncedBytes > 0) makeTables();
-                if (sync && bytes >= WRITE_BUFFER_BYTES && library == Library.LEVELDB) writeAsTable(rows);
+                if (sync && bytes >= WRITE_BUFFER_BYTES && library == StorageEngine.LEVELDB) writeAsTable(rows);
                 else db.write(rows, new WriteOptions().sync(sync));
                 if (removes) hasRemovals = true;
                 if (sync) syncLogNames();
@@ -271,7 +269,7 @@ public final class LevelDbBackend implements Backend {
     }
 
     private List<String> logs() throws IOException {
-        var names = directory.list((parent, name) -> name.endsWith(LevelDbLogs.SUFFIX));
+        var names = directory.list((parent, name) -> name.endsWith(LevelDbLogVerifier.SUFFIX));
         if (names == null) throw new IOException("cannot list " + directory);
         return List.of(names);
     }
@@ -306,7 +304,7 @@ public final class LevelDbBackend implements Backend {
                 if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
                     db.compactRange(prefixed(bucket, from), prefixed(bucket, to));
                     lastSize = null;
-                    if (library == Library.LEVELDB && hasRemovals && sizeBytes() <= SMALL_BYTES) mergeAllTables();
+                    if (library == StorageEngine.LEVELDB && hasRemovals && sizeBytes() <= SMALL_BYTES) mergeAllTables();
                 }
                 return null;
             } catch (IOException e) {
@@ -322,7 +320,7 @@ public final class LevelDbBackend implements Backend {
     private void mergeAllTables() throws IOException {
         hasRemovals = false;
         try (var ends = db.createWriteBatch()) {
-            synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogs
+            synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogVerifier
                 db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
             }
         }
@@ -364,7 +362,7 @@ public final class LevelDbBackend implements Backend {
         var message = String.valueOf(e.getMessage());
         // LevelDB reports a table with a damaged footer as an invalid argument.
         boolean damaged = message.contains("Corruption") || message.contains("not an sstable");
-        return new UncheckedIOException(reason, damaged ? LevelDbLogs.damaged(reason) : new IOException(e));
+        return new UncheckedIOException(reason, damaged ? LevelDbLogVerifier.damaged(reason) : new IOException(e));
     }
 
     private static byte[] prefixed(Bucket bucket, byte[] key) {

@@ -1,6 +1,5 @@
 package io.actd.persistence.backend;
 
-import io.actd.persistence.backend.Backend;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +40,7 @@ final class MergeCursor implements Backend.Cursor {
         do {
             leaveCurrentKey();
             current = smallest();
-        } while (current != null && current.rows.value() == Layer.DELETED);
+        } while (current != null && current.rows.value() == WriteBuffer.DELETED);
         return current != null;
     }
 

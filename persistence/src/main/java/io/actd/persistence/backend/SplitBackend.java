@@ -2,9 +2,6 @@ package io.actd.persistence.backend;
 
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -93,12 +90,12 @@ public final class SplitBackend implements Backend {
      * @param wanted empty: the library that made the store; for a new store, the best library for this machine
      * @param alone for a tool that fills a new store and has the disk to itself
      */
-    static Backend open(Path directory, Environment environment, Optional<Library> wanted, boolean alone) {
+    static Backend open(Path directory, Environment environment, Optional<StorageEngine> wanted, boolean alone) {
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), wanted);
         Function<Path, Backend> opener = path -> {
             // The library would begin a new database there, and delete the tables that are left.
             if (main.get(Bucket.KEY, Watermark.KEY) != null
-                    && Library.of(path.toFile()).isEmpty()) {
+                    && StorageEngine.of(path.toFile()).isEmpty()) {
                 throw damaged(path, "its file CURRENT is missing");
             }
             return alone ? main.openAnother(path).alone() : main.openAnother(path);
@@ -138,7 +135,7 @@ public final class SplitBackend implements Backend {
 
     private static UncheckedIOException damaged(Path database, String how) {
         var reason = database + " is damaged: " + how;
-        return new UncheckedIOException(reason, LevelDbLogs.damaged(reason));
+        return new UncheckedIOException(reason, LevelDbLogVerifier.damaged(reason));
     }
 
     @Override

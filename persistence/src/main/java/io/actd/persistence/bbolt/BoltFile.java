@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a file of bbolt, or a snapshot of etcd, without changing or locking it. It reads the state after the last transaction at
  * the time of opening. If the file is being written to, {@link #isUnchanged} tells whether that state is still whole.
  *
- * <p>Every page is checked before it is used: damage ends in a {@link BoltDamaged} that names the page. One thread at a time. Its
+ * <p>Every page is checked before it is used: damage ends in a {@link CorruptBoltFileException} that names the page. One thread at a time. Its
  * memory does not grow with the file, except for a bit per page.
  */
 public final class BoltFile implements Closeable {
@@ -48,7 +48,7 @@ public final class BoltFile implements Closeable {
     private record Tree(long rootPage, byte[] inline, long foundAt) {}
 
     private final FileChannel file;
-    private final Meta meta;
+    private final MetaPage meta;
     private final BitSet seen = new BitSet();
     private int level;
     /** The bytes read last. Pages still in use are slices of this buffer, so it is never reused. */
@@ -62,7 +62,7 @@ public final class BoltFile implements Closeable {
         this.meta = lastMeta(file);
         long missing = sizeBytes() - file.size();
         if (missing > 0) {
-            throw new BoltDamaged(
+            throw new CorruptBoltFileException(
                     file.size() / meta.pageBytes(),
                     "the file ends here, " + missing + " of " + sizeBytes() + " bytes are missing");
         }
@@ -72,7 +72,7 @@ public final class BoltFile implements Closeable {
     /**
      * Opens it and reads the names of its buckets.
      *
-     * @throws BoltDamaged if it is cut off, damaged or no such file
+     * @throws CorruptBoltFileException if it is cut off, damaged or no such file
      */
     public static BoltFile open(Path path) throws IOException {
         var file = FileChannel.open(path);
@@ -84,28 +84,29 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private static Meta lastMeta(FileChannel file) throws IOException {
+    private static MetaPage lastMeta(FileChannel file) throws IOException {
         var first = meta(file, 0);
-        Meta second = null;
+        MetaPage second = null;
         // The first page gives the place of the second; without a valid first page, every possible place is tried.
         for (int size = SMALLEST_PAGE; size <= LARGEST_PAGE && second == null; size *= 2) {
             if (first == null || first.pageBytes() == size) second = meta(file, size);
         }
         var last = first == null || (second != null && second.transaction() > first.transaction()) ? second : first;
-        if (last == null) throw new BoltDamaged("not a file of bbolt: neither of its first two pages is valid");
+        if (last == null)
+            throw new CorruptBoltFileException("not a file of bbolt: neither of its first two pages is valid");
         boolean sound = Integer.bitCount(last.pageBytes()) == 1
                 && last.pageBytes() >= SMALLEST_PAGE
                 && last.pageBytes() <= LARGEST_PAGE
                 && last.pages() > 2
                 && last.pages() <= Long.MAX_VALUE / LARGEST_PAGE;
-        if (!sound) throw new BoltDamaged(0, "impossible sizes: " + last);
+        if (!sound) throw new CorruptBoltFileException(0, "impossible sizes: " + last);
         return last;
     }
 
-    private static @Nullable Meta meta(FileChannel file, long at) throws IOException {
-        var bytes = ByteBuffer.allocate(Meta.BYTES);
+    private static @Nullable MetaPage meta(FileChannel file, long at) throws IOException {
+        var bytes = ByteBuffer.allocate(MetaPage.BYTES);
         while (bytes.hasRemaining() && file.read(bytes, at + bytes.position()) >= 0) {}
-        return Meta.decode(bytes.flip());
+        return MetaPage.decode(bytes.flip());
     }
 
     /** The file up to its last page in use; a snapshot's checksum comes behind that. */
@@ -129,7 +130,7 @@ public final class BoltFile implements Closeable {
     /**
      * Tells all rows of a bucket in the order of their keys; none if there is no such bucket.
      *
-     * @throws BoltDamaged at the first page that is damaged; the rows before it have been told
+     * @throws CorruptBoltFileException at the first page that is damaged; the rows before it have been told
      */
     public void read(String bucket, Rows rows) throws IOException {
         var tree = buckets.get(bucket);
@@ -145,11 +146,12 @@ public final class BoltFile implements Closeable {
 
     private void readBuckets() throws IOException {
         read(page(meta.rootPage(), 0), meta.rootPage(), null, null, (name, value) -> {
-            if (value.length < BUCKET_HEAD_BYTES) throw new BoltDamaged(meta.rootPage(), "a bucket without root");
+            if (value.length < BUCKET_HEAD_BYTES)
+                throw new CorruptBoltFileException(meta.rootPage(), "a bucket without root");
             long root = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong();
             var inline = Arrays.copyOfRange(value, BUCKET_HEAD_BYTES, value.length);
             if (root == 0 && inline.length < Page.HEAD_BYTES) {
-                throw new BoltDamaged(meta.rootPage(), "a bucket of " + value.length + " bytes");
+                throw new CorruptBoltFileException(meta.rootPage(), "a bucket of " + value.length + " bytes");
             }
             buckets.put(new String(name, StandardCharsets.UTF_8), new Tree(root, inline, meta.rootPage()));
         });
@@ -165,7 +167,7 @@ public final class BoltFile implements Closeable {
             readLeaf(page, id, from, to, rows);
             return;
         }
-        if (++level > MOST_LEVELS) throw new BoltDamaged(id, "the tree is too deep");
+        if (++level > MOST_LEVELS) throw new CorruptBoltFileException(id, "the tree is too deep");
         byte[] before = null;
         for (int i = 0; i < page.count(); i++) {
             var key = page.key(i);
@@ -194,27 +196,28 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private static BoltDamaged outOfOrder(long page, int item) {
-        return new BoltDamaged(page, "item " + item + " is out of order");
+    private static CorruptBoltFileException outOfOrder(long page, int item) {
+        return new CorruptBoltFileException(page, "item " + item + " is out of order");
     }
 
     /** Reads a page with what it flows over to. */
     private Page page(long id, long parent) throws IOException {
         if (id < 2 || id >= meta.pages()) {
-            throw new BoltDamaged(parent, "it names page " + Long.toUnsignedString(id) + " of " + meta.pages());
+            throw new CorruptBoltFileException(
+                    parent, "it names page " + Long.toUnsignedString(id) + " of " + meta.pages());
         }
         var head = bytes(id, meta.pageBytes());
         long overflow = Integer.toUnsignedLong(head.getInt(12));
         if (head.getLong(0) != id) {
-            throw new BoltDamaged(id, "it says that it is page " + Long.toUnsignedString(head.getLong(0)));
+            throw new CorruptBoltFileException(id, "it says that it is page " + Long.toUnsignedString(head.getLong(0)));
         }
-        if (overflow >= meta.pages() - id) throw new BoltDamaged(id, "it flows over the end of the file");
+        if (overflow >= meta.pages() - id) throw new CorruptBoltFileException(id, "it flows over the end of the file");
         for (long i = id; i <= id + overflow; i++) {
-            if (seen.get(Math.toIntExact(i))) throw new BoltDamaged(i, "it belongs to two places");
+            if (seen.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it belongs to two places");
             seen.set((int) i);
         }
         long size = (overflow + 1) * meta.pageBytes();
-        if (size > Integer.MAX_VALUE - 8) throw new BoltDamaged(id, "it is " + size + " bytes long");
+        if (size > Integer.MAX_VALUE - 8) throw new CorruptBoltFileException(id, "it is " + size + " bytes long");
         return new Page(id, overflow == 0 ? head : bytes(id, (int) size));
     }
 
@@ -226,7 +229,8 @@ public final class BoltFile implements Closeable {
             long more = from == ahead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
             var bytes = ByteBuffer.allocate((int) Math.max(size, more));
             while (bytes.hasRemaining()) {
-                if (file.read(bytes, at + bytes.position()) < 0) throw new BoltDamaged(page, "the file ends here");
+                if (file.read(bytes, at + bytes.position()) < 0)
+                    throw new CorruptBoltFileException(page, "the file ends here");
             }
             ahead = bytes.flip();
             aheadFrom = at;

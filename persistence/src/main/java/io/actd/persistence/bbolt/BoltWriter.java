@@ -75,7 +75,7 @@ public final class BoltWriter {
         this.pages = pages;
         // The second page is that of the transaction before.
         for (int page = 0; page < FIRST_PAGE; page++) {
-            out.write(new Meta(PAGE_BYTES, pages - ROOT_PAGES, pages, FIRST_PAGE - page).encode(page));
+            out.write(new MetaPage(PAGE_BYTES, pages - ROOT_PAGES, pages, FIRST_PAGE - page).encode(page));
         }
     }
 

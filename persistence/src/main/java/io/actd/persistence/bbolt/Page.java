@@ -22,21 +22,22 @@ final class Page {
 
     /**
      * @param id where it stands, for messages; of an inline bucket, that of the page it is in
-     * @throws BoltDamaged if it is no page of a tree
+     * @throws CorruptBoltFileException if it is no page of a tree
      */
-    Page(long id, ByteBuffer bytes) throws BoltDamaged {
+    Page(long id, ByteBuffer bytes) throws CorruptBoltFileException {
         this.id = id;
         this.array = bytes.array();
         this.from = bytes.arrayOffset();
         this.length = bytes.limit();
         int flags = number(8) & 0xffff;
         if (flags != BRANCH && flags != LEAF) {
-            throw new BoltDamaged(id, "neither branch nor leaf, but flags 0x" + Integer.toHexString(flags));
+            throw new CorruptBoltFileException(
+                    id, "neither branch nor leaf, but flags 0x" + Integer.toHexString(flags));
         }
         this.leaf = flags == LEAF;
         this.count = number(10) & 0xffff;
         if (HEAD_BYTES + (long) ITEM_BYTES * count > length) {
-            throw new BoltDamaged(id, count + " items do not fit into " + length + " bytes");
+            throw new CorruptBoltFileException(id, count + " items do not fit into " + length + " bytes");
         }
     }
 
@@ -61,13 +62,13 @@ final class Page {
         return HEAD_BYTES + ITEM_BYTES * i;
     }
 
-    byte[] key(int i) throws BoltDamaged {
+    byte[] key(int i) throws CorruptBoltFileException {
         int item = item(i);
         return leaf ? copy(item, number(item + 4), 0, number(item + 8)) : copy(item, number(item), 0, number(item + 4));
     }
 
     /** Of a leaf. */
-    byte[] value(int i) throws BoltDamaged {
+    byte[] value(int i) throws CorruptBoltFileException {
         int item = item(i);
         return copy(item, number(item + 4), number(item + 8), number(item + 12));
     }
@@ -78,11 +79,12 @@ final class Page {
     }
 
     /** Positions count from the item; all sizes are unsigned. */
-    private byte[] copy(int item, int position, int skipped, int size) throws BoltDamaged {
+    private byte[] copy(int item, int position, int skipped, int size) throws CorruptBoltFileException {
         long begin = item + Integer.toUnsignedLong(position) + Integer.toUnsignedLong(skipped);
         long end = begin + Integer.toUnsignedLong(size);
         if (end > length) {
-            throw new BoltDamaged(id, "item " + (item - HEAD_BYTES) / ITEM_BYTES + " reaches beyond the page");
+            throw new CorruptBoltFileException(
+                    id, "item " + (item - HEAD_BYTES) / ITEM_BYTES + " reaches beyond the page");
         }
         return Arrays.copyOfRange(array, from + (int) begin, from + (int) end);
     }

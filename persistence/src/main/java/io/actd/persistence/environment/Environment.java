@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
  * @param failpoints places at which a test can stop the member
  * @param memory limits of memory
  */
-public record Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints, Memory memory) {
+public record Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints, MemoryBudgets memory) {
     private static final long USUAL_HEAP_BYTES = 1L << 30;
 
     /** With the limits of a heap of 1 GiB, whatever the heap of this process. */
     public Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints) {
-        this(clock, disk, random, failpoints, Memory.ofHeap(USUAL_HEAP_BYTES));
+        this(clock, disk, random, failpoints, MemoryBudgets.ofHeap(USUAL_HEAP_BYTES));
     }
 }

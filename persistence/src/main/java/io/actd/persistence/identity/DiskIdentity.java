@@ -10,9 +10,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
-import io.actd.raft.MemoryLost;
 import io.actd.persistence.state.MemberIds;
 import io.actd.persistence.wal.Wal;
+import io.actd.raft.LogRollbackException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param used true as soon as there is a log
  * @param history history that the log belongs to, or is about to belong to
  */
-public record DiskIdentity(long disk, boolean used, History history) {
+public record DiskIdentity(long disk, boolean used, Incarnation history) {
     private static final String NAME = "disk.json";
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -76,7 +76,7 @@ public record DiskIdentity(long disk, boolean used, History history) {
         if (present != null && present.used) return present;
         if (present == null && environment.disk().exists(file(walDir))) {
             // The log does not name its history, so this member might take part in another one.
-            throw new MemoryLost(file(walDir) + " is damaged: its checksum does not match");
+            throw new LogRollbackException(file(walDir) + " is damaged: its checksum does not match");
         }
         var unmarked = present == null ? unwritten(environment) : present;
         return unmarked.withLog(Wal.owner(environment.disk(), walDir).clusterId(), environment, walDir);
@@ -84,17 +84,17 @@ public record DiskIdentity(long disk, boolean used, History history) {
 
     /** A new disk, of which nothing is written yet. */
     public static DiskIdentity unwritten(Environment environment) {
-        return new DiskIdentity(random(environment), false, History.UNKNOWN);
+        return new DiskIdentity(random(environment), false, Incarnation.UNKNOWN);
     }
 
     /** The same disk, now that it has a log of that cluster. Durable. */
     public DiskIdentity withLog(long clusterId, Environment environment, Path walDir) {
-        return new DiskIdentity(disk, true, history.id() == 0 ? History.unnamed(clusterId) : history)
+        return new DiskIdentity(disk, true, history.id() == 0 ? Incarnation.unnamed(clusterId) : history)
                 .write(environment, walDir);
     }
 
     /** The same disk, about to take part in this history. Durable. */
-    public DiskIdentity begin(History begun, Environment environment, Path walDir) {
+    public DiskIdentity begin(Incarnation begun, Environment environment, Path walDir) {
         return new DiskIdentity(disk, used, begun).write(environment, walDir);
     }
 
@@ -119,7 +119,7 @@ public record DiskIdentity(long disk, boolean used, History history) {
             if (stored == null || !stored.equals(stored.checked())) return null;
             var founders = new TreeMap<Long, Long>();
             if (stored.founders != null) stored.founders.forEach((id, disk) -> founders.put(number(id), number(disk)));
-            var history = new History(number(stored.history), stored.sinceMillis, founders);
+            var history = new Incarnation(number(stored.history), stored.sinceMillis, founders);
             return new DiskIdentity(number(stored.disk), stored.used, history);
         } catch (JsonProcessingException | NumberFormatException e) {
             return null;

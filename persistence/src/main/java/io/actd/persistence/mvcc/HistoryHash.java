@@ -15,10 +15,10 @@ final class HistoryHash {
     }
 
     void add(byte[] rowKey, byte[] row) {
-        long main = RowKeys.main(rowKey);
-        int sub = RowKeys.sub(rowKey);
-        boolean tombstone = RowKeys.isTombstone(rowKey);
-        var history = index.get(Pairs.key(row));
+        long main = RevisionKeys.main(rowKey);
+        int sub = RevisionKeys.sub(rowKey);
+        boolean tombstone = RevisionKeys.isTombstone(rowKey);
+        var history = index.get(KeyValueDecoder.key(row));
         // A row the compaction has not come to yet counts as gone.
         if (main <= compactedRevision) {
             boolean stays = history != null

@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.MvccStore.HistoryPage;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
@@ -33,9 +33,9 @@ final class HistoryReader {
     }
 
     HistoryPage read(BufferedBackend backend, long from, long to) {
-        try (var rows = backend.scan(Bucket.KEY, RowKeys.start(from), RowKeys.start(to + 1))) {
+        try (var rows = backend.scan(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(to + 1))) {
             while (rows.next()) {
-                long main = RowKeys.main(rows.key());
+                long main = RevisionKeys.main(rows.key());
                 if (main != current) {
                     endRevision();
                     if (isFull()) return new HistoryPage(null, revisions, main, false);
@@ -55,11 +55,11 @@ final class HistoryReader {
         // Rows of other keys count too, so that a reader does not scan a million of them in one step.
         revisionBytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
         if (row.length == 0) return;
-        var kv = Pairs.parse(row);
+        var kv = KeyValueDecoder.parse(row);
         if (!keys.test(kv.getKey())) return;
         revisionBytes += row.length;
         matchedBytes += row.length + RevisionEvents.EVENT_OVERHEAD_BYTES;
-        events.add(Pairs.event(rowKey, kv));
+        events.add(KeyValueDecoder.event(rowKey, kv));
     }
 
     private void endRevision() {

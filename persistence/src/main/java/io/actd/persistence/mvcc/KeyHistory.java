@@ -256,16 +256,16 @@ abstract sealed class KeyHistory {
         return new Single(main, sub, rowBytes, createRevision, version);
     }
 
-    /** @param otherBytes as in {@link Pairs#rowBytes} */
+    /** @param otherBytes as in {@link KeyValueDecoder#rowBytes} */
     static KeyHistory created(long main, int sub, int otherBytes) {
-        return new Single(main, sub, Pairs.rowBytes(otherBytes, main, 1), main, 1);
+        return new Single(main, sub, KeyValueDecoder.rowBytes(otherBytes, main, 1), main, 1);
     }
 
-    /** @param otherBytes as in {@link Pairs#rowBytes} */
+    /** @param otherBytes as in {@link KeyValueDecoder#rowBytes} */
     final KeyHistory put(long main, int sub, int otherBytes) {
         long created = isLive() ? createRevision() : main;
         long newVersion = version() + 1;
-        return with(main, pair(sub, Pairs.rowBytes(otherBytes, created, newVersion)), created, newVersion);
+        return with(main, pair(sub, KeyValueDecoder.rowBytes(otherBytes, created, newVersion)), created, newVersion);
     }
 
     /** A put whose pair is known: what was before it may be compacted away. */

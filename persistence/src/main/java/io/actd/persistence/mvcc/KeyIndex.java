@@ -61,7 +61,7 @@ final class KeyIndex {
     /**
      * Adds a put; the array is kept if the key is new. Writer only.
      *
-     * @param otherBytes as in {@link Pairs#rowBytes}
+     * @param otherBytes as in {@link KeyValueDecoder#rowBytes}
      */
     KeyHistory put(byte[] key, long main, int sub, int otherBytes) {
         return change(

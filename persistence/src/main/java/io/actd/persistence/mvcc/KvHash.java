@@ -22,9 +22,9 @@ final class KvHash {
 
     /** Next row; {@code kept} tells if it is in keep. */
     void add(byte[] key, byte[] value, boolean kept) {
-        long main = RowKeys.main(key);
+        long main = RevisionKeys.main(key);
         if (main <= compactRevision && !keepIsEmpty && !kept) return;
-        if (main == compactRevision && RowKeys.isTombstone(key)) return;
+        if (main == compactRevision && RevisionKeys.isTombstone(key)) return;
         crc.update(key);
         crc.update(value);
     }

@@ -1,12 +1,12 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Memory;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,13 +44,13 @@ public final class MvccStore {
     private final BufferedBackend backend;
     private final Environment environment;
     private final KeyIndex index;
-    private final RowReader rows;
+    private final KeyValueReader rows;
     private final RangeReader reader;
-    private final Compactions compactions;
+    private final CompactionQueue compactions;
     private final OpenReads openReads;
-    private final Operations operations = new Operations();
+    private final OperationCounters operations = new OperationCounters();
     // Keys and values of all rows of bucket key; those of other buckets are few and small.
-    private final StoredRows storedRows;
+    private final RecordStats storedRows;
     private final Object defragmenting = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
@@ -70,15 +70,15 @@ public final class MvccStore {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
-        this.rows = new RowReader(backend, cacheBytes);
+        this.rows = new KeyValueReader(backend, cacheBytes);
         this.reader = new RangeReader(index, rows);
-        this.compactions = new Compactions(backend);
+        this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        this.storedRows = new StoredRows(loaded.rows(), loaded.rowBytes());
+        this.storedRows = new RecordStats(loaded.rows(), loaded.rowBytes());
         this.keyCount = index.liveKeys();
         loaded.tell(leasedPairs);
-        long scheduled = StoreLoader.marked(backend.get(Bucket.META, Compactions.SCHEDULED));
-        long finished = StoreLoader.marked(backend.get(Bucket.META, Compactions.FINISHED));
+        long scheduled = StoreLoader.marked(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
+        long finished = StoreLoader.marked(backend.get(Bucket.META, CompactionQueue.FINISHED));
         // FM-66; R-9: never below the last accepted compaction.
         this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
@@ -91,14 +91,14 @@ public final class MvccStore {
                 backend,
                 environment,
                 leasedPairs,
-                environment.memory().of(Memory.Holder.CACHE).limitBytes());
+                environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes());
     }
 
     /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
     public static MvccStore load(
             BufferedBackend backend, Environment environment, LeasedPairs leasedPairs, long cacheBytes) {
-        var loader =
-                new StoreLoader(environment.memory().of(Memory.Holder.STATE).limitBytes() / 4);
+        var loader = new StoreLoader(
+                environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4);
         backend.forEach(Bucket.KEY, loader::add);
         return new MvccStore(backend, environment, loader, leasedPairs, cacheBytes);
     }
@@ -129,7 +129,7 @@ public final class MvccStore {
     }
 
     /** Reads and writes since it was loaded. */
-    public Operations operations() {
+    public OperationCounters operations() {
         return operations;
     }
 
@@ -191,13 +191,13 @@ public final class MvccStore {
     /**
      * Begins reads at this revision and later ones. The result must be closed.
      *
-     * @throws ReadOvertaken if the revision is compacted
+     * @throws ReadCompactedException if the revision is compacted
      */
     public ReadTxn read(long oldestRevision) {
         var txn = new ReadTxn(index, rows, openReads, oldestRevision);
         if (oldestRevision >= compactedRevision) return txn;
         txn.close();
-        throw new ReadOvertaken(oldestRevision);
+        throw new ReadCompactedException(oldestRevision);
     }
 
     /**
@@ -263,15 +263,15 @@ public final class MvccStore {
         revision = newRevision;
     }
 
-    /** The refusal that a read at that revision gets now: {@link Refusal#COMPACTED}, {@link Refusal#FUTURE_REVISION} or null. */
-    public @Nullable Refusal refusalAt(long atRevision) {
+    /** The refusal that a read at that revision gets now: {@link EtcdError#COMPACTED}, {@link EtcdError#FUTURE_REVISION} or null. */
+    public @Nullable EtcdError refusalAt(long atRevision) {
         return refusalAt(atRevision, revision);
     }
 
     @Nullable
-    Refusal refusalAt(long atRevision, long current) {
-        if (atRevision > current) return Refusal.FUTURE_REVISION;
-        return atRevision > 0 && atRevision < compactedRevision ? Refusal.COMPACTED : null;
+    EtcdError refusalAt(long atRevision, long current) {
+        if (atRevision > current) return EtcdError.FUTURE_REVISION;
+        return atRevision > 0 && atRevision < compactedRevision ? EtcdError.COMPACTED : null;
     }
 
     static IllegalStateException missingRow(long revision) {
@@ -304,15 +304,15 @@ public final class MvccStore {
     }
 
     /**
-     * @param refusal {@link Refusal#COMPACTED} if {@code from} is below the compacted revision, else null
+     * @param refusal {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, else null
      * @param revisions those with at least one matching event
      * @param nextRevision where to go on; {@code to + 1} when all was read, but at most {@code revision() + 1}
      * @param nextIsLarge the page ends because {@code nextRevision} is too large for any page
      */
     public record HistoryPage(
-            @Nullable Refusal refusal, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
+            @Nullable EtcdError refusal, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
         static HistoryPage compacted(long from) {
-            return new HistoryPage(Refusal.COMPACTED, List.of(), from, false);
+            return new HistoryPage(EtcdError.COMPACTED, List.of(), from, false);
         }
     }
 
@@ -336,11 +336,11 @@ public final class MvccStore {
     }
 
     /** Accepts a compaction: reads below are refused from now on. Writer thread. Null if accepted (spec C-1). */
-    public @Nullable Refusal compact(long atRevision) {
+    public @Nullable EtcdError compact(long atRevision) {
         long previous = compactedRevision;
-        if (atRevision <= previous) return Refusal.COMPACTED;
-        if (atRevision > revision) return Refusal.FUTURE_REVISION;
-        backend.put(Bucket.META, Compactions.SCHEDULED, RowKeys.start(atRevision));
+        if (atRevision <= previous) return EtcdError.COMPACTED;
+        if (atRevision > revision) return EtcdError.FUTURE_REVISION;
+        backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
         // Each compaction includes the ones before it, so a long queue can skip one. Its hash is then unknown.
         compactions.add(compaction(atRevision, previous, compactions.dropLastIfFull()));
@@ -406,8 +406,8 @@ public final class MvccStore {
      *
      * @param atRevision not above {@link #revision}
      */
-    public HashRun hashRun(long atRevision, long compacted) {
-        return new HashRun(backend, index, atRevision, compacted, this::compactedRevision);
+    public IncrementalHash hashRun(long atRevision, long compacted) {
+        return new IncrementalHash(backend, index, atRevision, compacted, this::compactedRevision);
     }
 
     /** The hash that the compaction at that revision has left, if it is one of the last (spec FM-76). */
@@ -442,7 +442,7 @@ public final class MvccStore {
         long step = Math.max(1, end / Math.max(1, sizeBytes() / SLICE_BYTES));
         for (long from = 0; from < end; from += step) {
             long begun = environment.clock().nanoTime();
-            backend.reclaim(Bucket.KEY, RowKeys.start(from), RowKeys.start(from + step));
+            backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
             pause.accept(environment.clock().nanoTime() - begun);
         }
         for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
@@ -454,7 +454,7 @@ public final class MvccStore {
 
     /** Answer of HashKV; {@code refusal} null if fine. */
     public record HashResult(
-            @Nullable Refusal refusal, int hash, long compactRevision, long hashRevision, long storeRevision) {
+            @Nullable EtcdError refusal, int hash, long compactRevision, long hashRevision, long storeRevision) {
         HashResult at(long newStoreRevision) {
             return new HashResult(refusal, hash, compactRevision, hashRevision, newStoreRevision);
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A range that is read page by page at one revision. Between pages it holds only the last key, and no part of the index.
  *
- * <p>One thread at a time. All methods throw {@link ReadOvertaken} as its {@link ReadTxn} describes.
+ * <p>One thread at a time. All methods throw {@link ReadCompactedException} as its {@link ReadTxn} describes.
  */
 public final class PagedRange {
     /**
@@ -63,7 +63,9 @@ public final class PagedRange {
 
     /** As {@link #nextRows} without a limit on their number, decoded. */
     public List<KeyValue> next(long maxBytes) {
-        return nextRows(Long.MAX_VALUE, maxBytes).stream().map(Pairs::parse).toList();
+        return nextRows(Long.MAX_VALUE, maxBytes).stream()
+                .map(KeyValueDecoder::parse)
+                .toList();
     }
 
     /**
@@ -72,7 +74,7 @@ public final class PagedRange {
      */
     public List<byte[]> nextRows(long maxRows, long maxBytes) {
         if (finished) return List.of();
-        var page = new Selection();
+        var page = new RangeSelection();
         long bytes = 0;
         var index = txn.index();
         var keys = cursor(

@@ -1,9 +1,9 @@
 package io.actd.persistence.mvcc;
 
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.mvcc.MvccStore.CompactionRun;
 import io.actd.persistence.mvcc.MvccStore.HashResult;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,12 @@ final class PhysicalCompaction implements CompactionRun {
     private final boolean resumed;
     private final KeyIndex index;
     private final BufferedBackend backend;
-    private final Compactions compactions;
+    private final CompactionQueue compactions;
     private final OpenReads openReads;
     private final long acceptedNanos;
-    private final StoredRows storedRows;
+    private final RecordStats storedRows;
     private final Failpoints failpoints;
-    private byte[] position = RowKeys.start(0);
+    private byte[] position = RevisionKeys.start(0);
     private @Nullable KvHash hash;
     private boolean finished;
 
@@ -40,9 +40,9 @@ final class PhysicalCompaction implements CompactionRun {
             boolean resumed,
             KeyIndex index,
             BufferedBackend backend,
-            Compactions compactions,
+            CompactionQueue compactions,
             OpenReads openReads,
-            StoredRows storedRows,
+            RecordStats storedRows,
             Failpoints failpoints) {
         this.revision = revision;
         this.previousCompact = previousCompact;
@@ -72,7 +72,7 @@ final class PhysicalCompaction implements CompactionRun {
         long readBytes = 0;
         boolean atEnd = true;
         try (var view = backend.flushed();
-                var rows = view.scan(Bucket.KEY, position, RowKeys.start(revision + 1))) {
+                var rows = view.scan(Bucket.KEY, position, RevisionKeys.start(revision + 1))) {
             for (int seen = 0; rows.next(); seen++) {
                 if (seen == maxRows || readBytes >= MAX_STEP_BYTES) {
                     position = rows.key();
@@ -96,11 +96,11 @@ final class PhysicalCompaction implements CompactionRun {
     }
 
     private boolean stays(byte[] rowKey, byte[] row, KvHash hash) {
-        long main = RowKeys.main(rowKey);
-        var key = Pairs.key(row);
+        long main = RevisionKeys.main(rowKey);
+        var key = KeyValueDecoder.key(row);
         var history = index.get(key);
-        boolean newest = history != null && history.isNewestAt(revision, main, RowKeys.sub(rowKey));
-        boolean tombstone = RowKeys.isTombstone(rowKey);
+        boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(rowKey));
+        boolean tombstone = RevisionKeys.isTombstone(rowKey);
         hash.add(rowKey, row, newest && !tombstone);
         if (newest && !tombstone) return true;
         index.compact(key, revision);
@@ -111,7 +111,7 @@ final class PhysicalCompaction implements CompactionRun {
     private void finish(int hashValue) {
         failpoints.hit("compaction-before-finish");
         var mark = new WriteBatch();
-        mark.put(Bucket.META, Compactions.FINISHED, RowKeys.start(revision));
+        mark.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
         backend.writeThrough(mark);
         finished = true;
         compactions.finished(

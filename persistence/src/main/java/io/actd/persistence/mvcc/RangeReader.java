@@ -10,9 +10,9 @@ final class RangeReader {
     private static final int LEAST_PAGE_KEYS = 100;
 
     private final KeyIndex index;
-    private final RowReader rows;
+    private final KeyValueReader rows;
 
-    RangeReader(KeyIndex index, RowReader rows) {
+    RangeReader(KeyIndex index, KeyValueReader rows) {
         this.index = index;
         this.rows = rows;
     }
@@ -42,7 +42,7 @@ final class RangeReader {
 
     private @Nullable RangeResult readMany(KeyRange range, long revision, long limit, long storeRevision) {
         var slice = index.slice(range);
-        var wanted = new Selection();
+        var wanted = new RangeSelection();
         long most = limit == 0 ? Integer.MAX_VALUE : limit;
         for (var keys = slice.ascending(); wanted.size() < most && keys.next(); ) {
             var history = keys.history();

@@ -4,18 +4,18 @@ import io.actd.persistence.mvcc.OpenReads.OpenRead;
 
 /**
  * Reads that may take long. While it is open, compactions keep the revisions that it needs: for up to a minute, and only while it
- * is in use. After that its reads throw {@link ReadOvertaken}.
+ * is in use. After that its reads throw {@link ReadCompactedException}.
  *
  * <p>One thread at a time; {@link #close} on any thread.
  */
 public final class ReadTxn implements AutoCloseable {
     private final KeyIndex index;
-    private final RowReader rows;
+    private final KeyValueReader rows;
     private final OpenReads reads;
     private final OpenRead read;
     private final long oldestRevision;
 
-    ReadTxn(KeyIndex index, RowReader rows, OpenReads reads, long oldestRevision) {
+    ReadTxn(KeyIndex index, KeyValueReader rows, OpenReads reads, long oldestRevision) {
         this.index = index;
         this.rows = rows;
         this.reads = reads;
@@ -37,14 +37,14 @@ public final class ReadTxn implements AutoCloseable {
         return index;
     }
 
-    RowReader rows() {
+    KeyValueReader rows() {
         return rows;
     }
 
-    /** Called after each read: throws {@link ReadOvertaken} if a compaction may have removed a part of its result. */
+    /** Called after each read: throws {@link ReadCompactedException} if a compaction may have removed a part of its result. */
     void validate() {
         reads.use(read);
-        if (read.isOvertaken()) throw new ReadOvertaken(oldestRevision);
+        if (read.isOvertaken()) throw new ReadCompactedException(oldestRevision);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.OpenReads.OpenRead;
 import io.actd.protocol.mvcc.Event;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the events of one revision and key range in pages, so that its memory does not depend on the size of the revision. A page
  * is addressed by sub revision, and can be read again with the same result.
  *
- * <p>Thread-safe. Reads block, and throw {@link ReadOvertaken} if a compaction may have removed what they need. Until the reader is
+ * <p>Thread-safe. Reads block, and throw {@link ReadCompactedException} if a compaction may have removed what they need. Until the reader is
  * closed, compactions wait for it as for a {@link PagedRange}.
  */
 public final class RevisionReader implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class RevisionReader implements AutoCloseable {
     record Source(
             BufferedBackend backend,
             KeyIndex index,
-            RowReader rows,
+            KeyValueReader rows,
             OpenReads openReads,
             LongSupplier compactedRevision) {}
 
@@ -83,13 +83,13 @@ public final class RevisionReader implements AutoCloseable {
         if (first > subs.last()) return new Page(changes, END);
         long bytes = 0;
         try (var rows = source.backend()
-                .scan(Bucket.KEY, RowKeys.put(revision, first), RowKeys.put(revision, subs.last() + 1))) {
+                .scan(Bucket.KEY, RevisionKeys.put(revision, first), RevisionKeys.put(revision, subs.last() + 1))) {
             for (int seen = 0; rows.next(); seen++) {
-                int sub = RowKeys.sub(rows.key());
+                int sub = RevisionKeys.sub(rows.key());
                 if (seen == PAGE_ROWS) return new Page(changes, sub);
-                var kv = Pairs.parse(rows.value());
+                var kv = KeyValueDecoder.parse(rows.value());
                 if (kv.getKey().isEmpty() || !range.contains(kv.getKey())) continue;
-                var event = Pairs.event(rows.key(), kv);
+                var event = KeyValueDecoder.event(rows.key(), kv);
                 int size = event.getSerializedSize() + previousFieldBytes(event);
                 bytes += size;
                 if (bytes > maxBytes && !changes.isEmpty()) return new Page(changes, sub);
@@ -110,8 +110,8 @@ public final class RevisionReader implements AutoCloseable {
     }
 
     private boolean hasManyRows() {
-        try (var rows =
-                source.backend().scan(Bucket.KEY, RowKeys.put(revision, PAGE_ROWS), RowKeys.start(revision + 1))) {
+        try (var rows = source.backend()
+                .scan(Bucket.KEY, RevisionKeys.put(revision, PAGE_ROWS), RevisionKeys.start(revision + 1))) {
             return rows.next();
         }
     }
@@ -132,7 +132,7 @@ public final class RevisionReader implements AutoCloseable {
 
     /** The events of these changes, with {@code prev_kv} if the reader was opened for that. */
     public List<Event> events(List<Change> changes) {
-        var selection = new Selection();
+        var selection = new RangeSelection();
         for (var change : changes) {
             var previous = previous(change.event());
             if (previous != null) selection.add(previous.main(), previous.sub());
@@ -175,7 +175,7 @@ public final class RevisionReader implements AutoCloseable {
 
     private void requireIntact() {
         boolean compactionWaits = openedInTime && !closed && !read.isOvertaken();
-        if (!compactionWaits && isCompacted()) throw new ReadOvertaken(revision);
+        if (!compactionWaits && isCompacted()) throw new ReadCompactedException(revision);
     }
 
     @Override

@@ -18,15 +18,15 @@ final class StoreLoader {
     }
 
     void add(byte[] rowKey, byte[] row) {
-        lastMain = RowKeys.main(rowKey);
+        lastMain = RevisionKeys.main(rowKey);
         rows++;
         rowBytes += rowKey.length + row.length;
-        var head = Pairs.head(row);
+        var head = KeyValueDecoder.head(row);
         // --bump-revision leaves a row without value, which is a revision but has no key.
         if (head.key().length == 0) return;
-        int bytes = RowKeys.isTombstone(rowKey) ? 0 : row.length;
+        int bytes = RevisionKeys.isTombstone(rowKey) ? 0 : row.length;
         index.add(new IndexBuilder.Change(
-                head.key(), lastMain, RowKeys.sub(rowKey), bytes, head.createRevision(), head.version()));
+                head.key(), lastMain, RevisionKeys.sub(rowKey), bytes, head.createRevision(), head.version()));
         if (head.lease() != 0 || leases.size() > 0) leases.put(head.key(), head.lease());
     }
 
@@ -53,6 +53,6 @@ final class StoreLoader {
 
     /** The revision a row of bucket {@code meta} marks, -1 if there is none (spec FM-68). */
     static long marked(byte @Nullable [] row) {
-        return row == null ? -1 : RowKeys.main(row);
+        return row == null ? -1 : RevisionKeys.main(row);
     }
 }

@@ -1,8 +1,8 @@
 package io.actd.persistence.mvcc;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class StoreWriteTxn implements WriteTxn {
         putBytes += (long) key.size() + value.size();
         var indexKey = key.toByteArray();
         int sub = nextSub++;
-        var history = index.put(indexKey, main, sub, Pairs.otherBytes(key, value, main, lease));
+        var history = index.put(indexKey, main, sub, KeyValueDecoder.otherBytes(key, value, main, lease));
         if (history.version() == 1) addedKeys++;
         var kv = KeyValue.newBuilder()
                 .setKey(key)
@@ -98,7 +98,7 @@ final class StoreWriteTxn implements WriteTxn {
                 .setValue(value)
                 .setLease(lease)
                 .build();
-        add(RowKeys.put(main, sub), kv.toByteArray(), Event.EventType.PUT, kv);
+        add(RevisionKeys.put(main, sub), kv.toByteArray(), Event.EventType.PUT, kv);
         return kv;
     }
 
@@ -127,10 +127,10 @@ final class StoreWriteTxn implements WriteTxn {
             index.delete(indexKey, main, sub);
             addedKeys--;
             add(
-                    RowKeys.tombstone(main, sub),
-                    Pairs.tombstone(indexKey),
+                    RevisionKeys.tombstone(main, sub),
+                    KeyValueDecoder.tombstone(indexKey),
                     Event.EventType.DELETE,
-                    Pairs.deleted(key, main));
+                    KeyValueDecoder.deleted(key, main));
             deleted.accept(key);
         }
         return (long) nextSub - before;

@@ -25,7 +25,7 @@ public interface WriteTxn {
     /** The point after the changes so far, at which a {@link ReadTxn} can read once this write has ended (spec TX-9). */
     ReadRevision position();
 
-    /** Adds ranges that are read for this write elsewhere to its {@link Operations}. */
+    /** Adds ranges that are read for this write elsewhere to its {@link OperationCounters}. */
     void countRanges(int count);
 
     /** Puts and returns the new pair. */

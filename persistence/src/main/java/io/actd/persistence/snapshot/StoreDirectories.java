@@ -1,11 +1,11 @@
 package io.actd.persistence.snapshot;
 
-import io.actd.persistence.backend.Engine;
-import io.actd.persistence.environment.Environment;
 import io.actd.persistence.backend.Backend;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.state.StoredMark;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.wal.WalRecovery;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,12 +29,12 @@ public final class StoreDirectories {
     /** A store's name and its engine, opened. */
     public record OpenStore(String name, Backend engine) {}
 
-    private final Engine engine;
+    private final BackendFactory engine;
     private final Environment environment;
     private final Path parent;
 
     /** @param parent where the directories are; exists */
-    public StoreDirectories(Engine engine, Environment environment, Path parent) {
+    public StoreDirectories(BackendFactory engine, Environment environment, Path parent) {
         this.engine = engine;
         this.environment = environment;
         this.parent = parent;
@@ -75,7 +75,7 @@ public final class StoreDirectories {
 
     /** Whether the log can go on from the last entry applied to the store. */
     private static boolean fits(OpenStore store, WalRecovery log) {
-        var applied = StoredMark.entry(store.engine());
+        var applied = ConsistentIndexReader.entry(store.engine());
         boolean complete = applied.index() > 0 || store.name().equals(FIRST);
         return complete
                 && applied.index() >= log.mark().index()
@@ -107,19 +107,19 @@ public final class StoreDirectories {
     }
 
     /** Begins a store for a copy from a leader. No store of the same index may be in use. Blocking I/O. */
-    public StoreBuilder build(long clusterId, SnapshotMark mark) {
+    public SnapshotRestorer build(long clusterId, SnapshotMetadata mark) {
         var name = nameOf(mark.index());
         delete(name);
-        return new StoreBuilder(open(name).engine(), environment.failpoints(), clusterId, mark);
+        return new SnapshotRestorer(open(name).engine(), environment.failpoints(), clusterId, mark);
     }
 
     /** Removes a store that is closed; missing is fine. Blocking I/O. */
     public void delete(String name) {
         var directory = parent.resolve(name);
         try {
-            environment.failpoints().hit(CopyFailpoints.BEFORE_DELETE);
+            environment.failpoints().hit(SnapshotFailpoints.BEFORE_DELETE);
             engine.delete(directory, environment);
-            environment.failpoints().hit(CopyFailpoints.AFTER_DELETE);
+            environment.failpoints().hit(SnapshotFailpoints.AFTER_DELETE);
             environment.disk().syncDirectory(parent);
         } catch (IOException e) {
             throw failed("delete", directory, e);

@@ -11,7 +11,7 @@
  * </pre>
  *
  * Numbers are big endian. The checksum of the last slice is that of the whole. The leader reads a copy from a
- * {@link io.actd.persistence.snapshot.StoreCopy}, the receiver makes a store of it with a {@link io.actd.persistence.snapshot.StoreBuilder}; both hold a
+ * {@link io.actd.persistence.snapshot.SnapshotEncoder}, the receiver makes a store of it with a {@link io.actd.persistence.snapshot.SnapshotRestorer}; both hold a
  * few slices in memory, however large the store is.
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package io.actd.persistence.state;
 
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmResponse;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Alarms and what they forbid (spec MT-1 to MT-8). The row of an alarm is its encoded form (spec FM-70). Changed by the
  * writer thread, readable from any.
  */
-final class AlarmTable implements Alarms {
+final class AlarmTable implements AlarmView {
     private static final byte[] NO_VALUE = {};
     private static final Comparator<AlarmMember> ORDER = Comparator.comparing(
                     AlarmMember::getMemberID, Long::compareUnsigned)
@@ -35,7 +35,10 @@ final class AlarmTable implements Alarms {
     static AlarmTable load(BufferedBackend backend) {
         var table = new AlarmTable(backend);
         var rows = new ArrayList<AlarmMember>();
-        Rows.each(backend, Bucket.ALARM, (key, value) -> rows.add(Rows.parse(AlarmMember.parser(), key, Bucket.ALARM)));
+        RecordCodec.each(
+                backend,
+                Bucket.ALARM,
+                (key, value) -> rows.add(RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM)));
         table.replace(rows);
         return table;
     }
@@ -59,10 +62,10 @@ final class AlarmTable implements Alarms {
      * all members.
      */
     @Nullable
-    Refusal refusal(InternalRaftRequest request) {
+    EtcdError refusal(InternalRaftRequest request) {
         if (active.isEmpty()) return null;
-        if (any(AlarmType.CORRUPT) && forbiddenWhenCorrupt(request)) return Refusal.CORRUPT; // spec MT-8
-        return stopForSpace(request) ? Refusal.NO_SPACE : null;
+        if (any(AlarmType.CORRUPT) && forbiddenWhenCorrupt(request)) return EtcdError.CORRUPT; // spec MT-8
+        return stopForSpace(request) ? EtcdError.NO_SPACE : null;
     }
 
     /** Spec MT-7. The refusal for a corrupt cluster comes first. */
@@ -70,7 +73,7 @@ final class AlarmTable implements Alarms {
         return any(AlarmType.NOSPACE) && !any(AlarmType.CORRUPT) && SpaceCost.of(request) > 0;
     }
 
-    Done execute(AlarmRequest request, Headers headers, MvccStore store) {
+    CommandResult execute(AlarmRequest request, ResponseHeaders headers, MvccStore store) {
         var alarm = AlarmMember.newBuilder()
                 .setMemberID(request.getMemberID())
                 .setAlarmValue(request.getAlarmValue())
@@ -81,10 +84,10 @@ final class AlarmTable implements Alarms {
             case ACTIVATE -> answer = activate(alarm);
             case DEACTIVATE -> answer = deactivate(alarm);
             default -> {
-                return Done.refused(Refusal.INVALID_ALARM_ACTION); // spec MT-4
+                return CommandResult.refused(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
-        return Done.answered(AlarmResponse.newBuilder()
+        return CommandResult.answered(AlarmResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))
                 .addAllAlarms(answer)
                 .build());

@@ -1,18 +1,18 @@
 package io.actd.persistence.state;
 
-import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.Memory.Holder;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.raft.SnapshotMark;
 import io.actd.persistence.state.StateMachine.Options;
+import io.actd.raft.SnapshotMetadata;
 
 /** The state that belongs to one store, as loaded from it. {@link StateMachine} explains its use. */
 final class AppliedState {
-    private static final byte[] CORRUPT = Rows.ascii("actd_corrupt");
+    private static final byte[] CORRUPT = RecordCodec.ascii("actd_corrupt");
 
     final BufferedBackend backend;
     final MvccStore store;
@@ -21,7 +21,7 @@ final class AppliedState {
     final ClusterTable cluster;
     final ClusterExecutor clusterExecutor;
     final CommandExecutor executor;
-    final AppliedMark mark;
+    final ConsistentIndex mark;
     final AuthTable auth;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
@@ -29,18 +29,18 @@ final class AppliedState {
     final SimpleTokens tokens;
 
     /** Loads; blocking I/O. */
-    AppliedState(BufferedBackend backend, Environment environment, Options options, Headers headers) {
+    AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         this.backend = backend;
         this.leases = LeaseTable.load(backend);
         this.store = MvccStore.load(backend, environment, leases::attach); // leases first: pairs hang on them
         this.alarms = AlarmTable.load(backend);
         this.cluster = ClusterTable.load(backend, options.version());
-        this.mark = AppliedMark.load(backend);
+        this.mark = ConsistentIndex.load(backend);
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
         this.tokens = new SimpleTokens(
-                environment.clock(), environment.memory().of(Holder.TOKENS).limitBytes());
+                environment.clock(), environment.memory().of(Budget.TOKENS).limitBytes());
         this.executor = new CommandExecutor(
                 store,
                 leases,
@@ -54,11 +54,11 @@ final class AppliedState {
     }
 
     /** Makes this the state whose size the memory budgets report. */
-    void reportTo(Memory memory) {
-        memory.of(Holder.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
-        memory.of(Holder.AUTH).measureWith(() -> auth.now().heapBytes() + alarms.heapBytes());
-        memory.of(Holder.TOKENS).measureWith(tokens::heapBytes);
-        memory.of(Holder.CACHE).measureWith(store::cacheBytes);
+    void reportTo(MemoryBudgets memory) {
+        memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
+        memory.of(Budget.AUTH).measureWith(() -> auth.now().heapBytes() + alarms.heapBytes());
+        memory.of(Budget.TOKENS).measureWith(tokens::heapBytes);
+        memory.of(Budget.CACHE).measureWith(store::cacheBytes);
     }
 
     void markCorrupt() {
@@ -68,7 +68,7 @@ final class AppliedState {
         backend.writeThrough(mark);
     }
 
-    SnapshotMark snapshotMark() {
-        return new SnapshotMark(mark.index(), mark.term(), cluster.membership());
+    SnapshotMetadata snapshotMark() {
+        return new SnapshotMetadata(mark.index(), mark.term(), cluster.membership());
     }
 }

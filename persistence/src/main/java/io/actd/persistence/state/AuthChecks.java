@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.InternalRaftRequest;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leases gives the keys of a lease, which decide about its use
  */
-public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
+public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
     /** Checks the rights for a command when it is applied, where all members agree about them. */
     @Nullable
-    Refusal check(InternalRaftRequest command) {
+    EtcdError check(InternalRaftRequest command) {
         if (!state.enabled()) return null;
         if (command.hasPut()) return check(command.getPut());
         if (command.hasTxn()) return check(command.getTxn());
@@ -47,55 +47,55 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
     }
 
     /** For requests that only root may make. */
-    public @Nullable Refusal root() {
+    public @Nullable EtcdError root() {
         return state.refuseAdmin(who);
     }
 
     /** A user may ask about itself; only root may ask about other users. */
-    public @Nullable Refusal aboutUser(String name) {
+    public @Nullable EtcdError aboutUser(String name) {
         return who.user().equals(name) ? null : root();
     }
 
     /** A user may ask about its own roles; only root may ask about others. */
-    public @Nullable Refusal aboutRole(String name) {
+    public @Nullable EtcdError aboutRole(String name) {
         var user = state.user(who.user());
         return user != null && user.getRolesList().contains(name) ? null : root();
     }
 
     /** For requests that every authenticated user may make. */
-    public @Nullable Refusal user() {
-        return state.enabled() && who.user().isEmpty() ? Refusal.USER_EMPTY : null;
+    public @Nullable EtcdError user() {
+        return state.enabled() && who.user().isEmpty() ? EtcdError.USER_EMPTY : null;
     }
 
     /**
      * For a read that does not go through the log: the caller must be authenticated as of the present auth revision (spec A-24).
      */
-    public @Nullable Refusal read(RangeRequest range) {
+    public @Nullable EtcdError read(RangeRequest range) {
         return unlessAhead(check(range));
     }
 
     /** As above. */
-    public @Nullable Refusal read(TxnRequest txn) {
+    public @Nullable EtcdError read(TxnRequest txn) {
         return unlessAhead(check(txn));
     }
 
-    private @Nullable Refusal unlessAhead(@Nullable Refusal refusal) {
+    private @Nullable EtcdError unlessAhead(@Nullable EtcdError refusal) {
         boolean ahead = state.enabled() && who.authRevision() != 0 && who.authRevision() != state.revision();
-        return refusal == null && ahead ? Refusal.AUTH_OLD_REVISION : refusal;
+        return refusal == null && ahead ? EtcdError.AUTH_OLD_REVISION : refusal;
     }
 
-    public @Nullable Refusal check(RangeRequest range) {
+    public @Nullable EtcdError check(RangeRequest range) {
         return state.refuseRead(who, range.getKey(), range.getRangeEnd());
     }
 
-    private @Nullable Refusal check(PutRequest put) {
+    private @Nullable EtcdError check(PutRequest put) {
         var refusal = state.refuseWrite(who, put.getKey(), ByteString.EMPTY);
         if (refusal == null && put.getLease() != 0) refusal = writeAll(put.getLease());
         if (refusal == null && put.getPrevKv()) refusal = state.refuseRead(who, put.getKey(), ByteString.EMPTY);
         return refusal;
     }
 
-    private @Nullable Refusal check(DeleteRangeRequest delete) {
+    private @Nullable EtcdError check(DeleteRangeRequest delete) {
         var refusal = state.refuseWrite(who, delete.getKey(), delete.getRangeEnd());
         return refusal == null && delete.getPrevKv()
                 ? state.refuseRead(who, delete.getKey(), delete.getRangeEnd())
@@ -103,7 +103,7 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
     }
 
     /** All compares, and the operations of both branches. */
-    private @Nullable Refusal check(TxnRequest txn) {
+    private @Nullable EtcdError check(TxnRequest txn) {
         for (Compare compare : txn.getCompareList()) {
             var refusal = state.refuseRead(who, compare.getKey(), compare.getRangeEnd());
             if (refusal != null) return refusal;
@@ -112,7 +112,7 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
         return refusal == null ? check(txn.getFailureList()) : refusal;
     }
 
-    private @Nullable Refusal check(List<RequestOp> ops) {
+    private @Nullable EtcdError check(List<RequestOp> ops) {
         for (RequestOp op : ops) {
             var refusal =
                     switch (op.getRequestCase()) {
@@ -131,7 +131,7 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
      * For requests that renew, revoke or use a lease: the caller must have the right to write all its keys. Root always may, even
      * with an old token.
      */
-    public @Nullable Refusal writeAll(long leaseId) {
+    public @Nullable EtcdError writeAll(long leaseId) {
         if (root() == null) return null;
         for (ByteString key : leases.keysOf(leaseId)) {
             var refusal = state.refuseWrite(who, key, ByteString.EMPTY);
@@ -141,7 +141,7 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
     }
 
     /** For requests that list the keys of a lease: the caller must have the right to read all of them. */
-    public @Nullable Refusal readAll(long leaseId) {
+    public @Nullable EtcdError readAll(long leaseId) {
         if (root() == null) return null;
         for (ByteString key : leases.keysOf(leaseId)) {
             var refusal = state.refuseRead(who, key, ByteString.EMPTY);
@@ -150,7 +150,7 @@ public record AuthChecks(AuthState state, Identity who, LeaseBook leases) {
         return user();
     }
 
-    public @Nullable Refusal readAllLeases() {
+    public @Nullable EtcdError readAllLeases() {
         if (root() == null) return null;
         for (var lease : leases.all()) {
             var refusal = readAll(lease.leaseId());

@@ -3,7 +3,7 @@ package io.actd.persistence.state;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AuthDisableResponse;
 import io.actd.protocol.api.AuthEnableResponse;
 import io.actd.protocol.api.AuthRoleAddRequest;
@@ -44,11 +44,11 @@ final class AuthExecutor {
 
     private final AuthTable table;
     private final SimpleTokens tokens;
-    private final AppliedMark mark;
+    private final ConsistentIndex mark;
     private final MvccStore store;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    AuthExecutor(AuthTable table, SimpleTokens tokens, AppliedMark mark, MvccStore store, Headers headers) {
+    AuthExecutor(AuthTable table, SimpleTokens tokens, ConsistentIndex mark, MvccStore store, ResponseHeaders headers) {
         this.table = table;
         this.tokens = tokens;
         this.mark = mark;
@@ -58,7 +58,7 @@ final class AuthExecutor {
 
     /** Null if the command is about something else. */
     @Nullable
-    Done execute(InternalRaftRequest command) {
+    CommandResult execute(InternalRaftRequest command) {
         if (command.hasAuthenticate()) return login(command.getAuthenticate(), command.getHeader());
         if (command.hasAuthEnable()) return enable();
         if (command.hasAuthDisable()) return disable();
@@ -75,34 +75,34 @@ final class AuthExecutor {
     }
 
     /** The password was checked before the command was proposed, at the auth revision in the header (0 in logs of etcd). */
-    private Done login(InternalAuthenticateRequest request, RequestHeader header) {
+    private CommandResult login(InternalAuthenticateRequest request, RequestHeader header) {
         var now = table.now();
-        if (!now.enabled()) return Done.refused(Refusal.AUTH_NOT_ENABLED);
+        if (!now.enabled()) return CommandResult.refused(EtcdError.AUTH_NOT_ENABLED);
         if (header.getAuthRevision() != 0 && header.getAuthRevision() != now.revision()) {
-            return Done.refused(Refusal.AUTH_OLD_REVISION);
+            return CommandResult.refused(EtcdError.AUTH_OLD_REVISION);
         }
         var user = now.user(request.getName());
-        if (user == null || user.getOptions().getNoPassword()) return Done.refused(Refusal.AUTH_FAILED);
+        if (user == null || user.getOptions().getNoPassword()) return CommandResult.refused(EtcdError.AUTH_FAILED);
         var token = request.getSimpleToken() + "." + Long.toUnsignedString(mark.index() + 1);
         tokens.add(token, user.getName());
-        return Done.answered(AuthenticateResponse.newBuilder()
+        return CommandResult.answered(AuthenticateResponse.newBuilder()
                 .setHeader(header())
                 .setToken(token)
                 .build());
     }
 
-    private Done enable() {
+    private CommandResult enable() {
         var now = table.now();
         if (!now.enabled()) {
             var root = now.user(AuthState.ROOT);
-            if (root == null) return Done.refused(Refusal.ROOT_USER_MISSING);
-            if (!AuthState.isRoot(root)) return Done.refused(Refusal.ROOT_ROLE_MISSING);
+            if (root == null) return CommandResult.refused(EtcdError.ROOT_USER_MISSING);
+            if (!AuthState.isRoot(root)) return CommandResult.refused(EtcdError.ROOT_ROLE_MISSING);
             table.switchTo(true);
         }
         return done(AuthEnableResponse.newBuilder().setHeader(header()));
     }
 
-    private Done disable() {
+    private CommandResult disable() {
         if (table.now().enabled()) {
             table.switchTo(false);
             tokens.clear();
@@ -111,36 +111,36 @@ final class AuthExecutor {
     }
 
     /** Spec A-6. */
-    private Done add(AuthUserAddRequest request) {
-        if (request.getName().isEmpty()) return Done.refused(Refusal.USER_EMPTY);
-        if (table.now().user(request.getName()) != null) return Done.refused(Refusal.USER_EXISTS);
+    private CommandResult add(AuthUserAddRequest request) {
+        if (request.getName().isEmpty()) return CommandResult.refused(EtcdError.USER_EMPTY);
+        if (table.now().user(request.getName()) != null) return CommandResult.refused(EtcdError.USER_EXISTS);
         var user = User.newBuilder().setName(request.getNameBytes()).setOptions(request.getOptions());
         if (!request.getOptions().getNoPassword()) {
             var password = decoded(request.getHashedPassword());
-            if (password == null) return Done.refused(Refusal.NO_PASSWORD_USER);
+            if (password == null) return CommandResult.refused(EtcdError.NO_PASSWORD_USER);
             user.setPassword(password);
         }
         table.put(user.build());
         return done(AuthUserAddResponse.newBuilder().setHeader(header()));
     }
 
-    private Done delete(AuthUserDeleteRequest request) {
+    private CommandResult delete(AuthUserDeleteRequest request) {
         var name = request.getName();
-        if (isNeeded(name)) return Done.refused(Refusal.INVALID_AUTH_MANAGEMENT);
-        if (table.now().user(name) == null) return Done.refused(Refusal.USER_NOT_FOUND);
+        if (isNeeded(name)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
+        if (table.now().user(name) == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
         table.removeUser(name);
         tokens.removeAllOf(name);
         return done(AuthUserDeleteResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-7. */
-    private Done changePassword(AuthUserChangePasswordRequest request) {
+    private CommandResult changePassword(AuthUserChangePasswordRequest request) {
         var user = table.now().user(request.getName());
-        if (user == null) return Done.refused(Refusal.USER_NOT_FOUND);
+        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
         var changed = user.toBuilder();
         if (!user.getOptions().getNoPassword()) {
             var password = decoded(request.getHashedPassword());
-            if (password == null) return Done.refused(Refusal.NO_PASSWORD_USER);
+            if (password == null) return CommandResult.refused(EtcdError.NO_PASSWORD_USER);
             changed.setPassword(password);
         }
         table.put(changed.build());
@@ -149,12 +149,13 @@ final class AuthExecutor {
     }
 
     /** Spec A-9. */
-    private Done grant(AuthUserGrantRoleRequest request) {
+    private CommandResult grant(AuthUserGrantRoleRequest request) {
         var now = table.now();
         var user = now.user(request.getUser());
-        if (user == null) return Done.refused(Refusal.USER_NOT_FOUND);
+        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
         var name = request.getRole();
-        if (!name.equals(AuthState.ROOT) && now.role(name) == null) return Done.refused(Refusal.ROLE_NOT_FOUND);
+        if (!name.equals(AuthState.ROOT) && now.role(name) == null)
+            return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
         if (!user.getRolesList().contains(name)) {
             var roles = new ArrayList<>(user.getRolesList());
             roles.add(name);
@@ -164,30 +165,30 @@ final class AuthExecutor {
         return done(AuthUserGrantRoleResponse.newBuilder().setHeader(header()));
     }
 
-    private Done revoke(AuthUserRevokeRoleRequest request) {
+    private CommandResult revoke(AuthUserRevokeRoleRequest request) {
         if (isNeeded(request.getName()) && isNeeded(request.getRole())) {
-            return Done.refused(Refusal.INVALID_AUTH_MANAGEMENT);
+            return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
         }
         var user = table.now().user(request.getName());
-        if (user == null) return Done.refused(Refusal.USER_NOT_FOUND);
-        if (!user.getRolesList().contains(request.getRole())) return Done.refused(Refusal.ROLE_NOT_GRANTED);
+        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
+        if (!user.getRolesList().contains(request.getRole())) return CommandResult.refused(EtcdError.ROLE_NOT_GRANTED);
         table.put(without(user, request.getRole()));
         return done(AuthUserRevokeRoleResponse.newBuilder().setHeader(header()));
     }
 
-    private Done add(AuthRoleAddRequest request) {
-        if (request.getName().isEmpty()) return Done.refused(Refusal.ROLE_EMPTY);
-        if (table.now().role(request.getName()) != null) return Done.refused(Refusal.ROLE_EXISTS);
+    private CommandResult add(AuthRoleAddRequest request) {
+        if (request.getName().isEmpty()) return CommandResult.refused(EtcdError.ROLE_EMPTY);
+        if (table.now().role(request.getName()) != null) return CommandResult.refused(EtcdError.ROLE_EXISTS);
         table.put(Role.newBuilder().setName(request.getNameBytes()).build());
         return done(AuthRoleAddResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-11. */
-    private Done delete(AuthRoleDeleteRequest request) {
+    private CommandResult delete(AuthRoleDeleteRequest request) {
         var name = request.getRole();
-        if (isNeeded(name)) return Done.refused(Refusal.INVALID_AUTH_MANAGEMENT);
+        if (isNeeded(name)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
         var now = table.now();
-        if (now.role(name) == null) return Done.refused(Refusal.ROLE_NOT_FOUND);
+        if (now.role(name) == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
         var changed = now.users()
                 .filter(user -> user.getRolesList().contains(name))
                 .map(user -> without(user, name))
@@ -197,12 +198,12 @@ final class AuthExecutor {
     }
 
     /** Spec A-13. */
-    private Done grant(AuthRoleGrantPermissionRequest request) {
-        if (!request.hasPerm()) return Done.refused(Refusal.PERMISSION_NOT_GIVEN);
+    private CommandResult grant(AuthRoleGrantPermissionRequest request) {
+        if (!request.hasPerm()) return CommandResult.refused(EtcdError.PERMISSION_NOT_GIVEN);
         var granted = request.getPerm();
-        if (!isRange(granted)) return Done.refused(Refusal.INVALID_AUTH_MANAGEMENT);
+        if (!isRange(granted)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
         var role = table.now().role(request.getName());
-        if (role == null) return Done.refused(Refusal.ROLE_NOT_FOUND);
+        if (role == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
         var changed = role.toBuilder();
         int at = find(role, granted.getKey(), granted.getRangeEnd());
         if (at >= 0) {
@@ -218,11 +219,11 @@ final class AuthExecutor {
     }
 
     /** Spec A-14. */
-    private Done revoke(AuthRoleRevokePermissionRequest request) {
+    private CommandResult revoke(AuthRoleRevokePermissionRequest request) {
         var role = table.now().role(request.getRole());
-        if (role == null) return Done.refused(Refusal.ROLE_NOT_FOUND);
+        if (role == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
         int at = find(role, request.getKey(), request.getRangeEnd());
-        if (at < 0) return Done.refused(Refusal.PERMISSION_NOT_GRANTED);
+        if (at < 0) return CommandResult.refused(EtcdError.PERMISSION_NOT_GRANTED);
         table.put(role.toBuilder().removeKeyPermission(at).build());
         return done(AuthRoleRevokePermissionResponse.newBuilder().setHeader(header()));
     }
@@ -265,7 +266,7 @@ final class AuthExecutor {
         return headers.at(store.revision());
     }
 
-    private static Done done(Message.Builder response) {
-        return Done.answered(response.build());
+    private static CommandResult done(Message.Builder response) {
+        return CommandResult.answered(response.build());
     }
 }

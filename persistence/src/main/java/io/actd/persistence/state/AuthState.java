@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
@@ -129,38 +129,38 @@ public final class AuthState {
     }
 
     /** Null if the caller may do what only root may (spec ). */
-    public @Nullable Refusal refuseAdmin(Identity who) {
+    public @Nullable EtcdError refuseAdmin(AuthInfo who) {
         if (!enabled) return null;
-        if (who.user().isEmpty()) return Refusal.USER_EMPTY;
+        if (who.user().isEmpty()) return EtcdError.USER_EMPTY;
         var user = user(who.user());
-        if (user == null) return Refusal.USER_NOT_FOUND;
-        return isRoot(user) ? null : Refusal.PERMISSION_DENIED;
+        if (user == null) return EtcdError.USER_NOT_FOUND;
+        return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
     }
 
     /** Null if the caller may read all keys of the range. */
-    public @Nullable Refusal refuseRead(Identity who, ByteString key, ByteString rangeEnd) {
+    public @Nullable EtcdError refuseRead(AuthInfo who, ByteString key, ByteString rangeEnd) {
         return refuse(who, Rights::read, key, rangeEnd);
     }
 
     /** Null if the caller may write all keys of the range. */
-    public @Nullable Refusal refuseWrite(Identity who, ByteString key, ByteString rangeEnd) {
+    public @Nullable EtcdError refuseWrite(AuthInfo who, ByteString key, ByteString rangeEnd) {
         return refuse(who, Rights::write, key, rangeEnd);
     }
 
-    private @Nullable Refusal refuse(
-            Identity who, Function<Rights, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
+    private @Nullable EtcdError refuse(
+            AuthInfo who, Function<Rights, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
         if (!enabled) return null;
-        if (who.authRevision() == 0) return Refusal.USER_EMPTY;
-        if (Long.compareUnsigned(who.authRevision(), revision) < 0) return Refusal.AUTH_OLD_REVISION; // spec A-24
+        if (who.authRevision() == 0) return EtcdError.USER_EMPTY;
+        if (Long.compareUnsigned(who.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
         var user = user(who.user());
-        if (user == null) return Refusal.PERMISSION_DENIED;
+        if (user == null) return EtcdError.PERMISSION_DENIED;
         if (isRoot(user)) return null;
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
             var rights = find(roles, name);
             if (rights != null) ranges.add(allowed.apply(rights));
         }
-        return KeyRanges.cover(ranges, key, rangeEnd) ? null : Refusal.PERMISSION_DENIED;
+        return KeyRanges.cover(ranges, key, rangeEnd) ? null : EtcdError.PERMISSION_DENIED;
     }
 
     static boolean isRoot(User user) {

@@ -1,15 +1,15 @@
 package io.actd.persistence.state;
 
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import java.util.List;
 
 /** Users and roles as stored (spec FM-71). Changed by the writer thread; {@link #now} may be read from any. */
 final class AuthTable {
-    private static final byte[] ENABLED = Rows.ascii("authEnabled");
-    private static final byte[] REVISION = Rows.ascii("authRevision");
+    private static final byte[] ENABLED = RecordCodec.ascii("authEnabled");
+    private static final byte[] REVISION = RecordCodec.ascii("authRevision");
 
     private final BufferedBackend backend;
     private volatile AuthState state = AuthState.EMPTY;
@@ -20,22 +20,22 @@ final class AuthTable {
 
     static AuthTable load(BufferedBackend backend) {
         var table = new AuthTable(backend);
-        Rows.each(
+        RecordCodec.each(
                 backend,
                 Bucket.AUTH_USERS,
-                (key, row) -> table.state =
-                        table.now().withUser(Rows.text(key), Rows.parse(User.parser(), row, Bucket.AUTH_USERS)));
-        Rows.each(
+                (key, row) -> table.state = table.now()
+                        .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), row, Bucket.AUTH_USERS)));
+        RecordCodec.each(
                 backend,
                 Bucket.AUTH_ROLES,
-                (key, row) -> table.state =
-                        table.now().withRole(Rows.text(key), Rows.parse(Role.parser(), row, Bucket.AUTH_ROLES)));
+                (key, row) -> table.state = table.now()
+                        .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), row, Bucket.AUTH_ROLES)));
         var enabled = backend.get(Bucket.AUTH, ENABLED);
         var revision = backend.get(Bucket.AUTH, REVISION);
         table.state = table.now()
                 .at(
                         enabled != null && enabled.length == 1 && enabled[0] == 1,
-                        revision == null ? AuthState.EMPTY.revision() : Rows.uint64(revision));
+                        revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
         return table;
     }
 
@@ -55,7 +55,7 @@ final class AuthTable {
     }
 
     void removeUser(String name) {
-        backend.delete(Bucket.AUTH_USERS, Rows.ascii(name));
+        backend.delete(Bucket.AUTH_USERS, RecordCodec.ascii(name));
         advanceTo(state.withUser(name, null));
     }
 
@@ -66,7 +66,7 @@ final class AuthTable {
 
     /** @param changed those who had it, without it */
     void removeRole(String name, List<User> changed) {
-        backend.delete(Bucket.AUTH_ROLES, Rows.ascii(name));
+        backend.delete(Bucket.AUTH_ROLES, RecordCodec.ascii(name));
         var next = state.withRole(name, null);
         for (var user : changed) next = write(next, user);
         advanceTo(next);
@@ -79,7 +79,7 @@ final class AuthTable {
 
     /** Publishes the state under the next auth revision. */
     private void advanceTo(AuthState next) {
-        backend.put(Bucket.AUTH, REVISION, Rows.uint64(next.revision() + 1));
+        backend.put(Bucket.AUTH, REVISION, RecordCodec.uint64(next.revision() + 1));
         state = next.at(next.enabled(), next.revision() + 1);
     }
 }

@@ -1,9 +1,8 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.Message;
-import io.actd.raft.invariant.Invariant;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DowngradeInfo;
 import io.actd.protocol.api.Member;
@@ -14,28 +13,29 @@ import io.actd.protocol.membership.ClusterVersionSetRequest;
 import io.actd.protocol.membership.DowngradeInfoSetRequest;
 import io.actd.protocol.wal.ConfChange;
 import io.actd.raft.Membership;
+import io.actd.raft.invariant.Invariant;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Executes conf changes and the commands about members and versions (spec cluster.md). */
 final class ClusterExecutor {
     private final ClusterTable cluster;
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final int ownMaxLearners;
 
     /** @param ownMaxLearners the limit for conf changes that do not carry one */
-    ClusterExecutor(ClusterTable cluster, Headers headers, int ownMaxLearners) {
+    ClusterExecutor(ClusterTable cluster, ResponseHeaders headers, int ownMaxLearners) {
         this.cluster = cluster;
         this.headers = headers;
         this.ownMaxLearners = ownMaxLearners;
     }
 
     /** A refused change leaves everything as it was, on all members alike. */
-    Done change(ConfChange change) {
+    CommandResult change(ConfChange change) {
         var later = change.getUnknownFields().asMap().keySet();
         if (!later.isEmpty()) throw unknown("a conf change with the fields " + later);
         long id = change.getNodeId();
-        if (cluster.wasRemoved(id)) return Done.refused(Refusal.MEMBER_NOT_FOUND); // spec H-7, M-8
+        if (cluster.wasRemoved(id)) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND); // spec H-7, M-8
         var present = cluster.find(id);
         return switch (change.getType()) {
             case AddNode -> context(change).promote() ? promote(present) : add(present, context(change), false);
@@ -52,36 +52,36 @@ final class ClusterExecutor {
     }
 
     /** A member tells its name and client URLs (spec M-2). */
-    Done publish(ClusterMemberAttrSetRequest request) {
+    CommandResult publish(ClusterMemberAttrSetRequest request) {
         return publish(request.getMemberID(), request.getMemberAttributes());
     }
 
-    Done publish(long memberId, Attributes attributes) {
+    CommandResult publish(long memberId, Attributes attributes) {
         var present = cluster.find(memberId);
-        if (present == null) return Done.refused(Refusal.MEMBER_NOT_FOUND); // removed meanwhile
+        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND); // removed meanwhile
         cluster.put(present.toBuilder()
                 .setName(attributes.getName())
                 .clearClientURLs()
                 .addAllClientURLs(attributes.getClientUrlsList())
                 .build());
-        return Done.answered(list());
+        return CommandResult.answered(list());
     }
 
-    Done setVersion(ClusterVersionSetRequest request) {
+    CommandResult setVersion(ClusterVersionSetRequest request) {
         return setVersion(request.getVer());
     }
 
-    Done setVersion(String version) {
+    CommandResult setVersion(String version) {
         cluster.setVersion(ServerVersion.parse(version));
-        return Done.answered(list());
+        return CommandResult.answered(list());
     }
 
-    Done setDowngrade(DowngradeInfoSetRequest request) {
+    CommandResult setDowngrade(DowngradeInfoSetRequest request) {
         cluster.setDowngradeInfo(DowngradeInfo.newBuilder()
                 .setEnabled(request.getEnabled())
                 .setTargetVersion(request.getVer())
                 .build());
-        return Done.answered(list());
+        return CommandResult.answered(list());
     }
 
     /** The failure that ends this server when it does not know a change: it must not apply only part of the log. */
@@ -89,34 +89,36 @@ final class ClusterExecutor {
         return cluster.unknown(what);
     }
 
-    private Done add(@Nullable Member present, MemberJson.Context context, boolean learner) {
-        if (present != null) return Done.refused(Refusal.MEMBER_EXISTS);
+    private CommandResult add(@Nullable Member present, MemberJson.Context context, boolean learner) {
+        if (present != null) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
         var member = context.member().toBuilder().setIsLearner(learner).build();
-        if (urlTaken(member)) return Done.refused(Refusal.PEER_URL_EXISTS); // spec M-4
+        if (urlTaken(member)) return CommandResult.refused(EtcdError.PEER_URL_EXISTS); // spec M-4
         int maxLearners = cluster.allows(Feature.LIMITS_IN_LOG) ? Math.max(1, context.maxLearners()) : ownMaxLearners;
         if (learner && cluster.plainLearners() >= maxLearners) {
-            return Done.refused(Refusal.TOO_MANY_LEARNERS); // spec M-5
+            return CommandResult.refused(EtcdError.TOO_MANY_LEARNERS); // spec M-5
         }
         var before = cluster.membership();
-        cluster.put(member, cluster.allows(Feature.LOST_DISKS_REPLACED) ? Seat.AWAITED : Seat.PLAIN);
+        cluster.put(
+                member,
+                cluster.allows(Feature.LOST_DISKS_REPLACED) ? MemberRegistration.AWAITED : MemberRegistration.PLAIN);
         return changedSince(before);
     }
 
     /** Binds a member to its first disk; later disks must replace the member. */
-    private Done bind(@Nullable Member present, long disk) {
-        if (present == null) return Done.refused(Refusal.MEMBER_NOT_FOUND);
-        if (!cluster.seatOf(present.getID()).isAwaited()) return Done.refused(Refusal.MEMBER_EXISTS);
+    private CommandResult bind(@Nullable Member present, long disk) {
+        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
+        if (!cluster.seatOf(present.getID()).isAwaited()) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
         var before = cluster.membership();
-        cluster.put(present, new Seat(disk, false));
+        cluster.put(present, new MemberRegistration(disk, false));
         return changedSince(before);
     }
 
-    private Done promote(@Nullable Member present) {
-        if (present == null) return Done.refused(Refusal.MEMBER_NOT_FOUND);
-        if (!present.getIsLearner()) return Done.refused(Refusal.MEMBER_NOT_LEARNER); // spec M-10
+    private CommandResult promote(@Nullable Member present) {
+        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
+        if (!present.getIsLearner()) return CommandResult.refused(EtcdError.MEMBER_NOT_LEARNER); // spec M-10
         var before = cluster.membership();
         var disk = cluster.seatOf(present.getID()).disk();
-        cluster.put(present.toBuilder().setIsLearner(false).build(), new Seat(disk, false));
+        cluster.put(present.toBuilder().setIsLearner(false).build(), new MemberRegistration(disk, false));
         return changedSince(before);
     }
 
@@ -124,42 +126,43 @@ final class ClusterExecutor {
      * Replaces a lost member. Only one replacement may be under way, because each costs a vote until the new member has caught
      * up.
      */
-    private Done replace(@Nullable Member present, MemberJson.Context context) {
-        if (present != null) return Done.refused(Refusal.MEMBER_EXISTS);
+    private CommandResult replace(@Nullable Member present, MemberJson.Context context) {
+        if (present != null) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
         var lost = cluster.find(context.replaces());
-        if (lost == null) return Done.refused(Refusal.MEMBER_NOT_FOUND);
+        if (lost == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
         boolean toVote = !lost.getIsLearner() || cluster.isToVote(lost.getID());
         long lostId = lost.getID();
         boolean another =
                 cluster.all().stream().anyMatch(member -> member.getID() != lostId && cluster.isToVote(member.getID()));
-        if (another) return Done.refused(Refusal.TOO_MANY_LEARNERS);
+        if (another) return CommandResult.refused(EtcdError.TOO_MANY_LEARNERS);
         var before = cluster.membership();
         var heir = context.member();
-        cluster.replace(lostId, heir.toBuilder().setIsLearner(true).build(), new Seat(heir.getID(), toVote));
+        cluster.replace(
+                lostId, heir.toBuilder().setIsLearner(true).build(), new MemberRegistration(heir.getID(), toVote));
         return changedSince(before);
     }
 
     /** Only the peer URLs (spec M-9). */
-    private Done update(@Nullable Member present, MemberJson.Context context) {
-        if (present == null) return Done.refused(Refusal.MEMBER_NOT_FOUND);
-        if (urlTaken(context.member())) return Done.refused(Refusal.PEER_URL_EXISTS);
+    private CommandResult update(@Nullable Member present, MemberJson.Context context) {
+        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
+        if (urlTaken(context.member())) return CommandResult.refused(EtcdError.PEER_URL_EXISTS);
         cluster.put(present.toBuilder()
                 .clearPeerURLs()
                 .addAllPeerURLs(context.member().getPeerURLsList())
                 .build());
-        return Done.answered(list());
+        return CommandResult.answered(list());
     }
 
-    private Done remove(@Nullable Member present) {
-        if (present == null) return Done.refused(Refusal.MEMBER_NOT_FOUND);
+    private CommandResult remove(@Nullable Member present) {
+        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
         var before = cluster.membership();
         cluster.remove(present.getID());
         return changedSince(before);
     }
 
-    private Done changedSince(Membership before) {
+    private CommandResult changedSince(Membership before) {
         var now = cluster.membership();
-        return Done.answered(list()).with(now.equals(before) ? null : now);
+        return CommandResult.answered(list()).with(now.equals(before) ? null : now);
     }
 
     private boolean urlTaken(Member candidate) {

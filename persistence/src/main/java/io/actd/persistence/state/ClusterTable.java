@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.DowngradeInfo;
 import io.actd.protocol.api.Member;
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * The rows about the cluster: buckets members, members_removed and cluster, and the two rows of meta that follow from
  * them (spec FM-68, FM-72, FM-73). Changed by the writer thread, readable from any.
  */
-final class ClusterTable implements MemberTable {
-    static final byte[] CLUSTER_VERSION = Rows.ascii("clusterVersion");
-    static final byte[] DOWNGRADE = Rows.ascii("downgrade");
-    private static final byte[] CONF_STATE = Rows.ascii("confState");
-    private static final byte[] REMOVED = Rows.ascii("removed");
+final class ClusterTable implements MembershipView {
+    static final byte[] CLUSTER_VERSION = RecordCodec.ascii("clusterVersion");
+    static final byte[] DOWNGRADE = RecordCodec.ascii("downgrade");
+    private static final byte[] CONF_STATE = RecordCodec.ascii("confState");
+    private static final byte[] REMOVED = RecordCodec.ascii("removed");
     private static final ServerVersion FIRST_WITH_STORAGE_VERSION = new ServerVersion(3, 6);
-    static final byte[] STORAGE_VERSION = Rows.ascii("storageVersion");
+    static final byte[] STORAGE_VERSION = RecordCodec.ascii("storageVersion");
 
     private final BufferedBackend backend;
     private final ServerVersion own;
@@ -34,7 +34,7 @@ final class ClusterTable implements MemberTable {
     private volatile List<Member> members = List.of();
 
     /** The seats of members that have one; replaced as a whole. */
-    private volatile Map<Long, Seat> seats = Map.of();
+    private volatile Map<Long, MemberRegistration> seats = Map.of();
 
     private volatile Membership membership = Membership.EMPTY;
     private volatile @Nullable ServerVersion version;
@@ -53,16 +53,16 @@ final class ClusterTable implements MemberTable {
     static ClusterTable load(BufferedBackend backend, ServerVersion own) {
         var table = new ClusterTable(backend, own);
         var members = new ArrayList<Member>();
-        Rows.each(backend, Bucket.MEMBERS, (key, value) -> {
+        RecordCodec.each(backend, Bucket.MEMBERS, (key, value) -> {
             var member = MemberJson.member(value);
             members.add(member);
             table.seat(member.getID(), MemberJson.seat(value));
         });
         table.replace(members);
-        Rows.each(
+        RecordCodec.each(
                 backend,
                 Bucket.MEMBERS_REMOVED,
-                (key, value) -> table.removed.add(Long.parseUnsignedLong(Rows.text(key), 16)));
+                (key, value) -> table.removed.add(Long.parseUnsignedLong(RecordCodec.text(key), 16)));
         var version = table.textRow(Bucket.CLUSTER, CLUSTER_VERSION);
         if (version != null) table.version = table.understood(ServerVersion.parse(version));
         table.storageVersion = table.textRow(Bucket.META, STORAGE_VERSION);
@@ -103,8 +103,8 @@ final class ClusterTable implements MemberTable {
         return seatOf(memberId).toVote();
     }
 
-    Seat seatOf(long memberId) {
-        return seats.getOrDefault(memberId, Seat.PLAIN);
+    MemberRegistration seatOf(long memberId) {
+        return seats.getOrDefault(memberId, MemberRegistration.PLAIN);
     }
 
     /** How many learners there are, without those that replace a lost member and become voters. */
@@ -114,9 +114,9 @@ final class ClusterTable implements MemberTable {
                 .count();
     }
 
-    private void seat(long memberId, Seat seat) {
+    private void seat(long memberId, MemberRegistration seat) {
         var changed = new HashMap<>(seats);
-        if (seat.equals(Seat.PLAIN)) changed.remove(memberId);
+        if (seat.equals(MemberRegistration.PLAIN)) changed.remove(memberId);
         else changed.put(memberId, seat);
         seats = Map.copyOf(changed);
     }
@@ -146,13 +146,13 @@ final class ClusterTable implements MemberTable {
     }
 
     /** The same, in this seat. */
-    void put(Member member, Seat seat) {
+    void put(Member member, MemberRegistration seat) {
         put(member, seat, member.getID());
     }
 
-    private void put(Member member, Seat seat, long insteadOf) {
+    private void put(Member member, MemberRegistration seat, long insteadOf) {
         seat(member.getID(), seat);
-        backend.put(Bucket.MEMBERS, Rows.hex(member.getID()), MemberJson.member(member, seat));
+        backend.put(Bucket.MEMBERS, RecordCodec.hex(member.getID()), MemberJson.member(member, seat));
         var others = without(insteadOf);
         others.add(member);
         replaceAndStore(others);
@@ -165,16 +165,16 @@ final class ClusterTable implements MemberTable {
     }
 
     /** Removes one member and adds another. {@link #all} has exactly one of the two at all times. */
-    void replace(long memberId, Member successor, Seat seat) {
+    void replace(long memberId, Member successor, MemberRegistration seat) {
         markRemoved(memberId);
         put(successor, seat, memberId);
     }
 
     private void markRemoved(long memberId) {
-        backend.delete(Bucket.MEMBERS, Rows.hex(memberId));
-        backend.put(Bucket.MEMBERS_REMOVED, Rows.hex(memberId), REMOVED);
+        backend.delete(Bucket.MEMBERS, RecordCodec.hex(memberId));
+        backend.put(Bucket.MEMBERS_REMOVED, RecordCodec.hex(memberId), REMOVED);
         removed.add(memberId);
-        seat(memberId, Seat.PLAIN);
+        seat(memberId, MemberRegistration.PLAIN);
     }
 
     /**
@@ -182,7 +182,7 @@ final class ClusterTable implements MemberTable {
      */
     void setVersion(ServerVersion decided) {
         version = understood(decided);
-        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, Rows.ascii(decided.toString()));
+        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, RecordCodec.ascii(decided.toString()));
         storeStorageVersion();
     }
 
@@ -191,7 +191,7 @@ final class ClusterTable implements MemberTable {
         var told = clusterVersion();
         if (told != null && ServerVersion.parse(told).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
             storageVersion = told;
-            backend.put(Bucket.META, STORAGE_VERSION, Rows.ascii(told));
+            backend.put(Bucket.META, STORAGE_VERSION, RecordCodec.ascii(told));
         } else if (storageVersion != null) {
             storageVersion = null;
             backend.delete(Bucket.META, STORAGE_VERSION);
@@ -225,7 +225,7 @@ final class ClusterTable implements MemberTable {
 
     private @Nullable String textRow(Bucket bucket, byte[] key) {
         var value = backend.get(bucket, key);
-        return value == null ? null : Rows.text(value);
+        return value == null ? null : RecordCodec.text(value);
     }
 
     private List<Member> without(long memberId) {
@@ -243,6 +243,6 @@ final class ClusterTable implements MemberTable {
     private void replace(List<Member> changed) {
         changed.sort(Comparator.comparing(Member::getID, Long::compareUnsigned));
         members = List.copyOf(changed);
-        membership = StoredMark.membership(changed, seats);
+        membership = ConsistentIndexReader.membership(changed, seats);
     }
 }

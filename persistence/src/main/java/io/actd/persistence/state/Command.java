@@ -39,8 +39,8 @@ public final class Command implements Payload {
     public static RequestHeader.Builder byMember(long requestId) {
         return RequestHeader.newBuilder()
                 .setID(requestId)
-                .setUsername(Identity.MEMBER.user())
-                .setAuthRevision(Identity.MEMBER.authRevision());
+                .setUsername(AuthInfo.MEMBER.user())
+                .setAuthRevision(AuthInfo.MEMBER.authRevision());
     }
 
     /** Encodes a request. */

@@ -3,13 +3,13 @@ package io.actd.persistence.state;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.state.DeferredResponse.Read;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
-import io.actd.persistence.state.DeferredResponse.Read;
 import java.util.TreeSet;
 
 /** Hands each command to the executor for its kind (spec FM-38). */
@@ -20,10 +20,10 @@ final class CommandExecutor {
     private final TxnExecutor txns;
     private final LeaseExecutor leases;
     private final ClusterExecutor cluster;
-    private final LeaseBook leaseBook;
+    private final LeaseView leaseBook;
     private final AuthTable rights;
     private final AuthExecutor auth;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
     CommandExecutor(
             MvccStore store,
@@ -33,7 +33,7 @@ final class CommandExecutor {
             ClusterExecutor cluster,
             AuthTable rights,
             AuthExecutor auth,
-            Headers headers,
+            ResponseHeaders headers,
             long minLeaseTtlSeconds) {
         this.store = store;
         this.alarms = alarms;
@@ -52,12 +52,12 @@ final class CommandExecutor {
     }
 
     /** @throws IllegalStateException if this server does not know the command, or not all of it */
-    Done execute(InternalRaftRequest command) {
+    CommandResult execute(InternalRaftRequest command) {
         if (!command.getUnknownFields().asMap().isEmpty()) throw unknown(command);
         var forbidden = alarms.refusal(command);
         if (forbidden == null && rights.now().enabled())
             forbidden = checks(command.getHeader()).check(command);
-        if (forbidden != null) return Done.refused(forbidden);
+        if (forbidden != null) return CommandResult.refused(forbidden);
         if (command.hasPut()) return kv.put(command.getPut());
         if (command.hasTxn()) return txns.write(command.getTxn());
         if (command.hasDeleteRange()) return kv.deleteRange(command.getDeleteRange());
@@ -72,14 +72,14 @@ final class CommandExecutor {
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
         if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());
         // Only very old versions of etcd put a read into the log. No client of actd waits for its key-values.
-        if (command.hasRange()) return Done.answered(RangeResponse.getDefaultInstance());
+        if (command.hasRange()) return CommandResult.answered(RangeResponse.getDefaultInstance());
         var done = auth.execute(command);
         if (done == null) throw unknown(command);
         return done;
     }
 
     private AuthChecks checks(RequestHeader header) {
-        var who = new Identity(header.getUsername(), header.getAuthRevision());
+        var who = new AuthInfo(header.getUsername(), header.getAuthRevision());
         return new AuthChecks(rights.now(), who, leaseBook);
     }
 

@@ -2,7 +2,7 @@ package io.actd.persistence.state;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadRevision;
@@ -91,9 +91,9 @@ public final class DeferredResponse {
      *
      * @param memory the share from which the reader takes its memory
      * @throws io.actd.protocol.RequestException if the share is exhausted
-     * @throws io.actd.persistence.mvcc.ReadOvertaken if a compaction has been accepted above one of its revisions
+     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its revisions
      */
-    public ResponseReader open(Memory.Share memory) {
+    public ResponseReader open(MemoryBudgets.Share memory) {
         long oldest = Long.MAX_VALUE;
         for (var read : reads) {
             if (read != null) oldest = Math.min(oldest, read.revision().complete());
@@ -108,7 +108,7 @@ public final class DeferredResponse {
 
     /** Reads the whole response into memory without a limit, so only for one that is known to be small. Blocking I/O. */
     public Message readAll() {
-        try (var reader = open(Memory.unlimited())) {
+        try (var reader = open(MemoryBudgets.unlimited())) {
             return reader.readAll();
         }
     }

@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.MessageLite;
-import io.actd.persistence.environment.Memory.Holder;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.PutRequest;
@@ -9,10 +9,10 @@ import io.actd.protocol.api.PutRequest;
 /**
  * An upper estimate of the heap that a command adds to the replicated state when it is applied.
  *
- * @param holder {@link Holder#STATE} or {@link Holder#AUTH}
+ * @param holder {@link Budget#STATE} or {@link Budget#AUTH}
  * @param bytes 0 for a command that adds nothing, such as a delete; these are accepted at any time
  */
-public record HeapCost(Holder holder, long bytes) {
+public record HeapCost(Budget holder, long bytes) {
     /** A lease in the lease table, and in the leader's timers. */
     static final long LEASE_BYTES = 400;
 
@@ -30,7 +30,7 @@ public record HeapCost(Holder holder, long bytes) {
 
     public static HeapCost of(InternalRaftRequest request) {
         long stateBytes = SpaceCost.of(request, HeapCost::of, LEASE_BYTES);
-        return stateBytes > 0 ? new HeapCost(Holder.STATE, stateBytes) : new HeapCost(Holder.AUTH, ofAuth(request));
+        return stateBytes > 0 ? new HeapCost(Budget.STATE, stateBytes) : new HeapCost(Budget.AUTH, ofAuth(request));
     }
 
     /** A key with a lease is in the index and twice in the lease table. */

@@ -5,7 +5,8 @@ import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.persistence.mvcc.WriteTxn;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -13,53 +14,53 @@ import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.persistence.state.DeferredResponse.Read;
 import org.jspecify.annotations.Nullable;
 
 /** Executes puts, deletes and compactions (spec store.md), also the ones inside a txn. Writer thread. */
 final class KvExecutor {
     private final MvccStore store;
     private final LeaseTable leases;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    KvExecutor(MvccStore store, LeaseTable leases, Headers headers) {
+    KvExecutor(MvccStore store, LeaseTable leases, ResponseHeaders headers) {
         this.store = store;
         this.leases = leases;
         this.headers = headers;
     }
 
-    Done put(PutRequest request) {
+    CommandResult put(PutRequest request) {
         // The lease is looked at before the key (spec P-7).
         if (request.getLease() != 0 && !leases.exists(request.getLease())) {
-            return Done.refused(Refusal.LEASE_NOT_FOUND); // spec P-2
+            return CommandResult.refused(EtcdError.LEASE_NOT_FOUND); // spec P-2
         }
         var txn = store.write();
         var previous = previous(txn, request);
         if (previous == null && (request.getIgnoreValue() || request.getIgnoreLease())) {
             txn.end();
-            return Done.refused(Refusal.KEY_NOT_FOUND); // spec P-5, P-6
+            return CommandResult.refused(EtcdError.KEY_NOT_FOUND); // spec P-5, P-6
         }
         var reads = new DeferredResponse.Builder();
         put(txn, request, previous, reads);
         var events = end(txn, reads);
         var response = PutResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return Done.wrote(response.build(), events).with(reads, store);
+        return CommandResult.wrote(response.build(), events).with(reads, store);
     }
 
-    Done deleteRange(DeleteRangeRequest request) {
+    CommandResult deleteRange(DeleteRangeRequest request) {
         var txn = store.write();
         var reads = new DeferredResponse.Builder();
         var response = deleteRange(txn, request, reads);
         var events = end(txn, reads);
-        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events)
+        return CommandResult.wrote(
+                        response.setHeader(headers.at(store.revision())).build(), events)
                 .with(reads, store);
     }
 
-    Done compact(CompactionRequest request) {
+    CommandResult compact(CompactionRequest request) {
         var refusal = store.compact(request.getRevision());
-        if (refusal != null) return Done.refused(refusal);
+        if (refusal != null) return CommandResult.refused(refusal);
         var response = CompactionResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return Done.answered(response.build()).withCompaction();
+        return CommandResult.answered(response.build()).withCompaction();
     }
 
     /** A put inside a write whose checks have passed. */

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseCheckpointResponse;
@@ -23,12 +23,17 @@ final class LeaseExecutor {
 
     private final MvccStore store;
     private final LeaseTable leases;
-    private final Headers headers;
-    private final MemberTable cluster;
+    private final ResponseHeaders headers;
+    private final MembershipView cluster;
     private final long ownMinTtlSeconds;
 
     /** @param ownMinTtlSeconds the limit for commands that do not carry one */
-    LeaseExecutor(MvccStore store, LeaseTable leases, Headers headers, MemberTable cluster, long ownMinTtlSeconds) {
+    LeaseExecutor(
+            MvccStore store,
+            LeaseTable leases,
+            ResponseHeaders headers,
+            MembershipView cluster,
+            long ownMinTtlSeconds) {
         this.store = store;
         this.leases = leases;
         this.headers = headers;
@@ -37,11 +42,11 @@ final class LeaseExecutor {
     }
 
     /** The proposer chose the id and the life (spec L-2); id 0 means none and can not be granted. */
-    Done grant(LeaseGrantRequest request, long requestId) {
+    CommandResult grant(LeaseGrantRequest request, long requestId) {
         long leaseId = request.getID();
-        if (leaseId == 0) return Done.refused(Refusal.LEASE_NOT_FOUND);
-        if (request.getTTL() > MAX_TTL_SECONDS) return Done.refused(Refusal.LEASE_TTL_TOO_LARGE);
-        if (leases.exists(leaseId)) return Done.refused(Refusal.LEASE_EXISTS);
+        if (leaseId == 0) return CommandResult.refused(EtcdError.LEASE_NOT_FOUND);
+        if (request.getTTL() > MAX_TTL_SECONDS) return CommandResult.refused(EtcdError.LEASE_TTL_TOO_LARGE);
+        if (leases.exists(leaseId)) return CommandResult.refused(EtcdError.LEASE_EXISTS);
         long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : ownMinTtlSeconds, request.getTTL());
         long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) ? requestId : 0;
         leases.grant(leaseId, ttlSeconds, grantId);
@@ -49,13 +54,13 @@ final class LeaseExecutor {
                 .setHeader(headers.at(store.revision()))
                 .setID(leaseId)
                 .setTTL(ttlSeconds);
-        return Done.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+        return CommandResult.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
     }
 
     /** Deletes the keys at one revision in ascending order, then the lease (spec L-4, R-10). */
-    Done revoke(LeaseRevokeRequest request, List<Long> grantIds) {
+    CommandResult revoke(LeaseRevokeRequest request, List<Long> grantIds) {
         long leaseId = request.getID();
-        if (!exists(leaseId, grantIds, 0)) return Done.refused(Refusal.LEASE_NOT_FOUND);
+        if (!exists(leaseId, grantIds, 0)) return CommandResult.refused(EtcdError.LEASE_NOT_FOUND);
         var keys = leases.keysOf(leaseId);
         RevisionEvents events = null;
         if (keys.iterator().hasNext()) {
@@ -68,11 +73,11 @@ final class LeaseExecutor {
         }
         leases.remove(leaseId);
         var response = LeaseRevokeResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return Done.wrote(response.build(), events).with(new LeaseChange.Revoked(leaseId));
+        return CommandResult.wrote(response.build(), events).with(new LeaseChange.Revoked(leaseId));
     }
 
     /** Unknown leases are passed over: they were revoked while the checkpoint was on its way. */
-    Done checkpoint(LeaseCheckpointRequest request, List<Long> grantIds) {
+    CommandResult checkpoint(LeaseCheckpointRequest request, List<Long> grantIds) {
         var changes = new ArrayList<LeaseChange>();
         for (int i = 0; i < request.getCheckpointsCount(); i++) {
             LeaseCheckpoint checkpoint = request.getCheckpoints(i);
@@ -82,7 +87,7 @@ final class LeaseExecutor {
             }
         }
         var response = LeaseCheckpointResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return Done.answered(response.build()).with(List.copyOf(changes));
+        return CommandResult.answered(response.build()).with(List.copyOf(changes));
     }
 
     /**

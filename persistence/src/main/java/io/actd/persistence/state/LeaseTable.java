@@ -1,8 +1,8 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.mvcc.PackedKeyMap;
 import io.actd.protocol.lease.Lease;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Leases and the keys on them. Leases are rows of bucket lease (spec FM-69); their keys are known only from the pairs themselves
  * (spec L-18). Changed by the writer thread, readable from any.
  */
-final class LeaseTable implements LeaseBook {
+final class LeaseTable implements LeaseView {
     private static final class Holder {
         final long leaseId;
         final long ttlSeconds;
@@ -52,8 +52,8 @@ final class LeaseTable implements LeaseBook {
     /** Reads the stored leases; the caller attaches their keys while it loads the pairs. */
     static LeaseTable load(BufferedBackend backend) {
         var table = new LeaseTable(backend);
-        Rows.each(backend, Bucket.LEASE, (key, value) -> {
-            var row = Rows.parse(Lease.parser(), value, Bucket.LEASE);
+        RecordCodec.each(backend, Bucket.LEASE, (key, value) -> {
+            var row = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
             table.leases.put(
                     row.getID(), new Holder(row.getID(), row.getTTL(), row.getRemainingTTL(), row.getGrantId()));
         });
@@ -115,7 +115,7 @@ final class LeaseTable implements LeaseBook {
     /** Forgets a lease whose keys are deleted already. */
     void remove(long leaseId) {
         leases.remove(leaseId);
-        backend.delete(Bucket.LEASE, Rows.uint64(leaseId));
+        backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));
     }
 
     /** The key belongs to the lease of its last put (spec L-9); 0 and unknown leases count as none. */
@@ -146,6 +146,6 @@ final class LeaseTable implements LeaseBook {
                 .setRemainingTTL(holder.remainingSeconds)
                 .setGrantId(holder.grantId)
                 .build();
-        backend.put(Bucket.LEASE, Rows.uint64(holder.leaseId), row.toByteArray());
+        backend.put(Bucket.LEASE, RecordCodec.uint64(holder.leaseId), row.toByteArray());
     }
 }

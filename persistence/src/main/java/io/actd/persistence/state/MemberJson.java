@@ -41,7 +41,7 @@ final class MemberJson {
     }
 
     static Context context(byte[] text) {
-        var json = parse(Rows.text(text));
+        var json = parse(RecordCodec.text(text));
         return new Context(
                 member(json),
                 json.path("isPromote").asBoolean(),
@@ -50,21 +50,21 @@ final class MemberJson {
                 id(json, "disk"));
     }
 
-    static byte[] member(Member member, Seat seat) {
+    static byte[] member(Member member, MemberRegistration seat) {
         var json = toJson(member);
         if (seat.disk() != null) json.put("disk", unsigned(seat.disk()));
         if (seat.toVote()) json.put("toVote", true);
         return encode(json);
     }
 
-    static Seat seat(byte[] text) {
-        var json = parse(Rows.text(text));
-        return new Seat(
+    static MemberRegistration seat(byte[] text) {
+        var json = parse(RecordCodec.text(text));
+        return new MemberRegistration(
                 json.has("disk") ? id(json, "disk") : null, json.path("toVote").asBoolean());
     }
 
     static Member member(byte[] text) {
-        return member(parse(Rows.text(text)));
+        return member(parse(RecordCodec.text(text)));
     }
 
     /** Name and client URLs of the text, nothing else (spec FM-42). */
@@ -86,7 +86,7 @@ final class MemberJson {
     }
 
     static DowngradeInfo downgrade(byte[] text) {
-        var json = parse(Rows.text(text));
+        var json = parse(RecordCodec.text(text));
         return DowngradeInfo.newBuilder()
                 .setTargetVersion(json.path("target-version").asText(""))
                 .setEnabled(json.path("enabled").asBoolean())
@@ -134,7 +134,7 @@ final class MemberJson {
     }
 
     private static byte[] encode(JsonNode json) {
-        return Rows.ascii(json.toString());
+        return RecordCodec.ascii(json.toString());
     }
 
     /** Throws {@link IllegalArgumentException} unless the text is a JSON object. */

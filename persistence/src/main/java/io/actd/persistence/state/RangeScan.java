@@ -1,19 +1,19 @@
 package io.actd.persistence.state;
 
 import com.google.protobuf.CodedOutputStream;
-import io.actd.persistence.environment.Memory;
-import io.actd.raft.invariant.Invariant;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.PagedRange;
 import io.actd.persistence.mvcc.RangeResult;
 import io.actd.persistence.mvcc.ReadTxn;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeRequest.SortOrder;
 import io.actd.protocol.api.RangeRequest.SortTarget;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -48,7 +48,7 @@ final class RangeScan {
     private boolean more;
 
     /** @param memory grows by the key-values that must be held for sorting */
-    RangeScan(ReadTxn txn, Read read, Memory.Reservation memory) {
+    RangeScan(ReadTxn txn, Read read, MemoryBudgets.Reservation memory) {
         this.request = read.request();
         this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
         boolean sorts = RangeAssembler.sortsPairs(request) && !read.range().isSingle();
@@ -92,7 +92,7 @@ final class RangeScan {
     }
 
     /** Holds about twice the key-values that the limit asks for. */
-    private void sort(Memory.Reservation memory) {
+    private void sort(MemoryBudgets.Reservation memory) {
         long before = memory.bytes();
         var withSortTarget = request.getSortTarget() == SortTarget.VALUE
                 ? request.toBuilder().clearKeysOnly().build()
@@ -111,7 +111,7 @@ final class RangeScan {
                 kept = new ArrayList<>(RangeAssembler.sorted(request, kept).subList(0, (int) limit + 1));
                 keptBytes = kept.stream().mapToLong(RangeScan::heapBytes).sum();
             }
-            if (!memory.tryResize(before + keptBytes)) throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+            if (!memory.tryResize(before + keptBytes)) throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
         }
         var response = RangeAssembler.assemble(request, new RangeResult(null, 0, count, kept))
                 .build();

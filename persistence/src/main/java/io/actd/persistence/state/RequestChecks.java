@@ -1,6 +1,6 @@
 package io.actd.persistence.state;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -18,38 +18,38 @@ public final class RequestChecks {
 
     private RequestChecks() {}
 
-    public static @Nullable Refusal check(RangeRequest request) {
-        if (request.getKey().isEmpty()) return Refusal.KEY_NOT_PROVIDED; // spec K-4
+    public static @Nullable EtcdError check(RangeRequest request) {
+        if (request.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED; // spec K-4
         if (request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
                 || request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
-            return Refusal.INVALID_SORT_OPTION; // spec RG-14
+            return EtcdError.INVALID_SORT_OPTION; // spec RG-14
         }
         return null;
     }
 
-    public static @Nullable Refusal check(PutRequest request) {
-        if (request.getKey().isEmpty()) return Refusal.KEY_NOT_PROVIDED; // spec P-1
-        if (request.getIgnoreValue() && !request.getValue().isEmpty()) return Refusal.VALUE_PROVIDED; // spec P-5
-        if (request.getIgnoreLease() && request.getLease() != 0) return Refusal.LEASE_PROVIDED; // spec P-6
+    public static @Nullable EtcdError check(PutRequest request) {
+        if (request.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED; // spec P-1
+        if (request.getIgnoreValue() && !request.getValue().isEmpty()) return EtcdError.VALUE_PROVIDED; // spec P-5
+        if (request.getIgnoreLease() && request.getLease() != 0) return EtcdError.LEASE_PROVIDED; // spec P-6
         return null;
     }
 
-    public static @Nullable Refusal check(DeleteRangeRequest request) {
-        return request.getKey().isEmpty() ? Refusal.KEY_NOT_PROVIDED : null;
+    public static @Nullable EtcdError check(DeleteRangeRequest request) {
+        return request.getKey().isEmpty() ? EtcdError.KEY_NOT_PROVIDED : null;
     }
 
     /** An undefined action would reach every member's log for nothing (spec MT-4). */
-    public static @Nullable Refusal check(AlarmRequest request) {
-        return request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED ? Refusal.INVALID_ALARM_ACTION : null;
+    public static @Nullable EtcdError check(AlarmRequest request) {
+        return request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED ? EtcdError.INVALID_ALARM_ACTION : null;
     }
 
     /** @param maxTxnOps limit of spec TX-2 */
-    public static @Nullable Refusal check(TxnRequest request, int maxTxnOps) {
+    public static @Nullable EtcdError check(TxnRequest request, int maxTxnOps) {
         var refusal = shape(request, maxTxnOps);
         if (refusal != null) return refusal;
-        if (operations(request) > Math.max(MAX_NESTED_OPS, 3L * maxTxnOps)) return Refusal.TOO_MANY_OPS;
+        if (operations(request) > Math.max(MAX_NESTED_OPS, 3L * maxTxnOps)) return EtcdError.TOO_MANY_OPS;
         return TxnOverlaps.in(request.getSuccessList()) || TxnOverlaps.in(request.getFailureList())
-                ? Refusal.DUPLICATE_KEY
+                ? EtcdError.DUPLICATE_KEY
                 : null;
     }
 
@@ -79,18 +79,18 @@ public final class RequestChecks {
     }
 
     /** The order of spec TX-1. The limit shrinks with depth, so it also bounds the recursion (spec TX-2). */
-    private static @Nullable Refusal shape(TxnRequest request, int maxTxnOps) {
+    private static @Nullable EtcdError shape(TxnRequest request, int maxTxnOps) {
         int operations =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-        if (operations > maxTxnOps) return Refusal.TOO_MANY_OPS;
+        if (operations > maxTxnOps) return EtcdError.TOO_MANY_OPS;
         for (Compare compare : request.getCompareList()) {
-            if (compare.getKey().isEmpty()) return Refusal.KEY_NOT_PROVIDED;
+            if (compare.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED;
         }
         var refusal = shapes(request.getSuccessList(), maxTxnOps - operations);
         return refusal != null ? refusal : shapes(request.getFailureList(), maxTxnOps - operations);
     }
 
-    private static @Nullable Refusal shapes(List<RequestOp> ops, int maxTxnOps) {
+    private static @Nullable EtcdError shapes(List<RequestOp> ops, int maxTxnOps) {
         for (RequestOp op : ops) {
             var refusal =
                     switch (op.getRequestCase()) {
@@ -98,7 +98,7 @@ public final class RequestChecks {
                         case REQUEST_PUT -> check(op.getRequestPut());
                         case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
                         case REQUEST_TXN -> shape(op.getRequestTxn(), maxTxnOps);
-                        case REQUEST_NOT_SET -> Refusal.KEY_NOT_FOUND; // spec TX-3
+                        case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND; // spec TX-3
                     };
             if (refusal != null) return refusal;
         }

@@ -4,17 +4,17 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.mvcc.ReadTxn;
-import io.actd.protocol.Refusal;
+import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.persistence.state.DeferredResponse.Read;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * is sorted by something other than its keys.
  *
  * <p>One thread at a time; {@link #close} on any thread. Reads block, and throw {@link RequestException} if the memory for responses is exhausted,
- * {@link io.actd.persistence.mvcc.ReadOvertaken} if a compaction could not wait any longer, or
- * {@link io.actd.persistence.backend.BackendClosed} if the store was replaced or closed.
+ * {@link io.actd.persistence.mvcc.ReadCompactedException} if a compaction could not wait any longer, or
+ * {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
  */
 public final class ResponseReader implements AutoCloseable {
     /** The stored bytes after which a part ends. */
@@ -53,14 +53,18 @@ public final class ResponseReader implements AutoCloseable {
 
     private final Message skeleton;
     private final List<@Nullable Read> reads;
-    private final Memory.Reservation memory;
+    private final MemoryBudgets.Reservation memory;
     private final ReadTxn txn;
     private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
     private long sizeBytes = -1;
     private int maxRowBytes;
 
     ResponseReader(
-            MvccStore store, long oldestRevision, Message skeleton, List<@Nullable Read> reads, Memory.Share share) {
+            MvccStore store,
+            long oldestRevision,
+            Message skeleton,
+            List<@Nullable Read> reads,
+            MemoryBudgets.Share share) {
         this.skeleton = skeleton;
         this.reads = reads;
         this.memory = share.reserve();
@@ -70,7 +74,7 @@ public final class ResponseReader implements AutoCloseable {
             requestBytes += OPERATION_BYTES + (read == null ? 0 : read.request().getSerializedSize());
         if (!memory.tryResize(requestBytes)) {
             txn.close();
-            throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+            throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
         }
     }
 
@@ -100,7 +104,7 @@ public final class ResponseReader implements AutoCloseable {
         measure();
         long partBytes = Math.min(sizeBytes, (long) PART_BYTES + maxRowBytes);
         if (!memory.tryResize(memory.bytes() + RETAINED_PARTS * partBytes))
-            throw new RequestException(Refusal.TOO_MANY_REQUESTS);
+            throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
         return sizeBytes;
     }
 

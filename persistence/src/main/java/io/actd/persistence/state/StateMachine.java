@@ -1,16 +1,16 @@
 package io.actd.persistence.state;
 
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendClosed;
-import io.actd.raft.invariant.Invariant;
+import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadOvertaken;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.mvcc.ReadRevision;
+import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.HashKVRequest;
@@ -23,8 +23,8 @@ import io.actd.protocol.api.TxnRequest;
 import io.actd.raft.Entry;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.state.DeferredResponse.Read;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -42,7 +42,7 @@ public final class StateMachine implements AutoCloseable {
     /** About the size of the rows that are not pairs: marks, members, the cluster's version. */
     private static final long OTHER_ROWS_BYTES = 1024;
 
-    private static final Applied NOTHING = new Applied(0, null, null, null, List.of(), null, false, "");
+    private static final ApplyResult NOTHING = new ApplyResult(0, null, null, null, List.of(), null, false, "");
 
     /**
      * @param memberId this member
@@ -70,11 +70,11 @@ public final class StateMachine implements AutoCloseable {
 
     private final Environment environment;
     private final Options options;
-    private final Headers headers;
-    private final MemberTable members = new PresentMembers(() -> now().cluster);
+    private final ResponseHeaders headers;
+    private final MembershipView members = new CurrentMembershipView(() -> now().cluster);
     private volatile AppliedState current;
 
-    private StateMachine(AppliedState current, Environment environment, Options options, Headers headers) {
+    private StateMachine(AppliedState current, Environment environment, Options options, ResponseHeaders headers) {
         this.current = current;
         this.environment = environment;
         this.options = options;
@@ -84,7 +84,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Opens the applied state; blocking I/O. */
     public static StateMachine open(
-            BufferedBackend backend, Environment environment, Options options, Headers headers) {
+            BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         return new StateMachine(
                 new AppliedState(backend, environment, options, headers), environment, options, headers);
     }
@@ -98,7 +98,7 @@ public final class StateMachine implements AutoCloseable {
         }
 
         /** The last applied entry, and the membership as of that entry. */
-        public SnapshotMark mark() {
+        public SnapshotMetadata mark() {
             return state.snapshotMark();
         }
 
@@ -144,7 +144,7 @@ public final class StateMachine implements AutoCloseable {
             var seen = current;
             try {
                 return read.apply(seen);
-            } catch (BackendClosed e) {
+            } catch (BackendClosedException e) {
                 if (seen == current) throw e;
             }
         }
@@ -154,8 +154,8 @@ public final class StateMachine implements AutoCloseable {
     private Outcome answering(Function<AppliedState, Outcome> read) {
         try {
             return reading(read);
-        } catch (BackendClosed e) {
-            return Outcome.refused(Refusal.STOPPED);
+        } catch (BackendClosedException e) {
+            return Outcome.refused(EtcdError.STOPPED);
         }
     }
 
@@ -175,7 +175,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Applied index, its term and the membership together; writer thread. */
-    public SnapshotMark mark() {
+    public SnapshotMetadata mark() {
         return current.snapshotMark();
     }
 
@@ -183,7 +183,7 @@ public final class StateMachine implements AutoCloseable {
      * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Never fails for what a client sent:
      * refusals are values. Anything thrown means this member can not go on.
      */
-    public Applied apply(Entry entry) {
+    public ApplyResult apply(Entry entry) {
         var mark = current.mark;
         Invariant.check(entry.index() == mark.index() + 1, "apply-in-order", entry.index(), mark.index());
         var applied =
@@ -195,7 +195,7 @@ public final class StateMachine implements AutoCloseable {
         return applied;
     }
 
-    private Applied applyCommand(Payload payload) {
+    private ApplyResult applyCommand(Payload payload) {
         if (payload.bytes().length == 0) return NOTHING; // a new leader's entry (§8, spec FM-15)
         if (!(payload instanceof Command)) {
             var old = V2Entry.parse(payload.bytes());
@@ -209,7 +209,7 @@ public final class StateMachine implements AutoCloseable {
         return current.executor.execute(command).by(requestId, CommandOp.of(command));
     }
 
-    private Applied applyConfChange(Payload payload) {
+    private ApplyResult applyConfChange(Payload payload) {
         var change = ConfChanges.parse(payload.bytes());
         return current.clusterExecutor.change(change).by(change.getId(), "");
     }
@@ -254,29 +254,31 @@ public final class StateMachine implements AutoCloseable {
      * @param memory the share from which the reader takes its memory
      * @throws RequestException if the revision is not available, or the share is exhausted
      */
-    public ResponseReader openRange(RangeRequest request, Memory.Share memory) {
+    public ResponseReader openRange(RangeRequest request, MemoryBudgets.Share memory) {
         return retrying(state -> state.executor.deferredRange(request).open(memory));
     }
 
     /** As {@link #openRange}, for a read-only Txn. Evaluates its compares: blocking I/O. */
-    public ResponseReader openTxn(TxnRequest request, Memory.Share memory) {
+    public ResponseReader openTxn(TxnRequest request, MemoryBudgets.Share memory) {
         return retrying(state -> state.executor.txns().read(request).open(memory));
     }
 
     /**
-     * Answers a read-only Txn from the present state, at one revision (spec TX-17). {@link Refusal#TOO_MANY_REQUESTS} if it is {@link
+     * Answers a read-only Txn from the present state, at one revision (spec TX-17). {@link EtcdError#TOO_MANY_REQUESTS} if it is {@link
      * #isLong(TxnRequest) long}, which a write can make it after that check.
      */
     public Outcome readOnlyTxn(TxnRequest request) {
         try {
             return retrying(state -> {
                 var response = state.executor.txns().read(request);
-                return response.isSmall() ? Outcome.ok(response.readAll()) : Outcome.refused(Refusal.TOO_MANY_REQUESTS);
+                return response.isSmall()
+                        ? Outcome.ok(response.readAll())
+                        : Outcome.refused(EtcdError.TOO_MANY_REQUESTS);
             });
         } catch (RequestException e) {
             return Outcome.refused(e.refusal());
-        } catch (BackendClosed e) {
-            return Outcome.refused(Refusal.STOPPED);
+        } catch (BackendClosedException e) {
+            return Outcome.refused(EtcdError.STOPPED);
         }
     }
 
@@ -285,7 +287,7 @@ public final class StateMachine implements AutoCloseable {
         while (true) {
             try {
                 return reading(read);
-            } catch (ReadOvertaken e) {
+            } catch (ReadCompactedException e) {
                 // try again
             }
         }
@@ -327,15 +329,15 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /**
-     * {@link Refusal#NO_SPACE} if the request would exceed the space quota of this member, which is then to raise the
+     * {@link EtcdError#NO_SPACE} if the request would exceed the space quota of this member, which is then to raise the
      * alarm (spec MT-6); null if it may be proposed. Alarms are looked at when a command is applied, where all members
      * agree about them (spec MT-7, MT-8).
      */
-    public @Nullable Refusal spaceRefusal(InternalRaftRequest request) {
+    public @Nullable EtcdError spaceRefusal(InternalRaftRequest request) {
         if (options.quotaBytes() <= 0) return null;
         long costBytes = SpaceCost.of(request);
         return costBytes > 0 && current.backend.sizeBytes() + costBytes >= options.quotaBytes()
-                ? Refusal.NO_SPACE
+                ? EtcdError.NO_SPACE
                 : null;
     }
 
@@ -368,17 +370,17 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** The present state; to be fetched again for each use. */
-    public LeaseBook leases() {
+    public LeaseView leases() {
         return current.leases;
     }
 
     /** Always the present members, so callers may keep this object. */
-    public MemberTable members() {
+    public MembershipView members() {
         return members;
     }
 
     /** The present state; to be fetched again for each use. */
-    public Alarms alarms() {
+    public AlarmView alarms() {
         return current.alarms;
     }
 
@@ -388,7 +390,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** The rights of the caller at this moment. */
-    public AuthChecks checks(Identity who) {
+    public AuthChecks checks(AuthInfo who) {
         var state = current;
         return new AuthChecks(state.auth.now(), who, state.leases);
     }

@@ -2,7 +2,7 @@ package io.actd.persistence.state;
 
 import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * (spec TX-8).
  */
 final class TxnChecks {
-    private final View before;
+    private final TxnReadView before;
     private final LeaseTable leases;
     private final long compactedRevision;
     private boolean keeping;
 
-    TxnChecks(View before, LeaseTable leases, long compactedRevision) {
+    TxnChecks(TxnReadView before, LeaseTable leases, long compactedRevision) {
         this.before = before;
         this.leases = leases;
         this.compactedRevision = compactedRevision;
     }
 
     @Nullable
-    Refusal check(TxnPath path) {
+    EtcdError check(TxnPath path) {
         var refusal = each(path, this::check);
         return refusal == null && keeping ? each(path, new KeptKeys()) : refusal;
     }
 
     /** Depth first, in list order: the order in which the operations would run (spec TX-10). */
-    private static @Nullable Refusal each(TxnPath path, Function<RequestOp, @Nullable Refusal> check) {
+    private static @Nullable EtcdError each(TxnPath path, Function<RequestOp, @Nullable EtcdError> check) {
         int nested = 0;
         for (RequestOp op : path.ops()) {
             var refusal = op.hasRequestTxn() ? each(path.nested().get(nested++), check) : check.apply(op);
@@ -45,35 +45,35 @@ final class TxnChecks {
         return null;
     }
 
-    private @Nullable Refusal check(RequestOp op) {
+    private @Nullable EtcdError check(RequestOp op) {
         if (op.hasRequestPut()) return check(op.getRequestPut());
         return op.hasRequestRange() ? check(op.getRequestRange()) : null;
     }
 
-    private @Nullable Refusal check(PutRequest put) {
-        if (put.getLease() != 0 && !leases.exists(put.getLease())) return Refusal.LEASE_NOT_FOUND;
+    private @Nullable EtcdError check(PutRequest put) {
+        if (put.getLease() != 0 && !leases.exists(put.getLease())) return EtcdError.LEASE_NOT_FOUND;
         if (!put.getIgnoreValue() && !put.getIgnoreLease()) return null;
         keeping = true;
-        return before.get(put.getKey()) == null ? Refusal.KEY_NOT_FOUND : null;
+        return before.get(put.getKey()) == null ? EtcdError.KEY_NOT_FOUND : null;
     }
 
-    private @Nullable Refusal check(RangeRequest range) {
+    private @Nullable EtcdError check(RangeRequest range) {
         long revision = range.getRevision();
         if (revision == 0) return null;
-        if (revision > before.revision()) return Refusal.FUTURE_REVISION; // spec TX-9
-        return revision < compactedRevision ? Refusal.COMPACTED : null;
+        if (revision > before.revision()) return EtcdError.FUTURE_REVISION; // spec TX-9
+        return revision < compactedRevision ? EtcdError.COMPACTED : null;
     }
 
     /**
      * A put that keeps the value or lease of a key which an earlier operation of the same txn deletes: validation
      * refuses most of these, the rest would have nothing to keep (spec TX-5).
      */
-    private static final class KeptKeys implements Function<RequestOp, @Nullable Refusal> {
+    private static final class KeptKeys implements Function<RequestOp, @Nullable EtcdError> {
         private final List<KeyRange> deleted = new ArrayList<>();
         private final Set<ByteString> putSince = new HashSet<>();
 
         @Override
-        public @Nullable Refusal apply(RequestOp op) {
+        public @Nullable EtcdError apply(RequestOp op) {
             if (op.hasRequestDeleteRange()) {
                 var delete = op.getRequestDeleteRange();
                 var range = KeyRange.of(delete.getKey(), delete.getRangeEnd());
@@ -82,7 +82,7 @@ final class TxnChecks {
             } else if (op.hasRequestPut()) {
                 var put = op.getRequestPut();
                 boolean keeps = put.getIgnoreValue() || put.getIgnoreLease();
-                if (putSince.add(put.getKey()) && keeps && isDeleted(put.getKey())) return Refusal.KEY_NOT_FOUND;
+                if (putSince.add(put.getKey()) && keeps && isDeleted(put.getKey())) return EtcdError.KEY_NOT_FOUND;
             }
             return null;
         }

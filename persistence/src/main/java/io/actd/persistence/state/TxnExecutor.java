@@ -1,9 +1,10 @@
 package io.actd.persistence.state;
 
 import io.actd.persistence.mvcc.MvccStore;
-import io.actd.persistence.mvcc.ReadOvertaken;
+import io.actd.persistence.mvcc.ReadCompactedException;
 import io.actd.persistence.mvcc.ReadRevision;
 import io.actd.persistence.mvcc.WriteTxn;
+import io.actd.persistence.state.DeferredResponse.Read;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.api.RangeResponse;
@@ -12,7 +13,6 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
-import io.actd.persistence.state.DeferredResponse.Read;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,39 +24,40 @@ final class TxnExecutor {
     private final MvccStore store;
     private final LeaseTable leases;
     private final KvExecutor kv;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    TxnExecutor(MvccStore store, LeaseTable leases, KvExecutor kv, Headers headers) {
+    TxnExecutor(MvccStore store, LeaseTable leases, KvExecutor kv, ResponseHeaders headers) {
         this.store = store;
         this.leases = leases;
         this.kv = kv;
         this.headers = headers;
     }
 
-    Done write(TxnRequest request) {
-        var before = new View(store);
+    CommandResult write(TxnRequest request) {
+        var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
         var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
         var txn = store.write();
         txn.countRanges(before.reads());
         if (refusal != null) {
             txn.end();
-            return Done.refused(refusal);
+            return CommandResult.refused(refusal);
         }
         var run = new Run(before.revision(), txn);
         var response = run.all(path);
         var events = KvExecutor.end(txn, run.reads);
-        return Done.wrote(response.setHeader(headers.at(store.revision())).build(), events)
+        return CommandResult.wrote(
+                        response.setHeader(headers.at(store.revision())).build(), events)
                 .with(run.reads, store);
     }
 
     /**
      * Evaluates a txn of ranges only, at one revision (spec TX-17). Any thread.
      *
-     * @throws ReadOvertaken if a compaction has passed that revision meanwhile
+     * @throws ReadCompactedException if a compaction has passed that revision meanwhile
      */
     DeferredResponse read(TxnRequest request) {
-        var before = new View(store);
+        var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
         var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
         if (refusal != null) throw new RequestException(refusal);

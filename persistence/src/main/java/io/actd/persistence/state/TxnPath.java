@@ -13,8 +13,8 @@ import java.util.List;
  * @param nested paths of the nested txns among {@link #ops}, in order
  */
 record TxnPath(TxnRequest txn, boolean succeeded, List<TxnPath> nested) {
-    static TxnPath choose(View before, TxnRequest txn) {
-        boolean succeeded = Compares.hold(before, txn.getCompareList());
+    static TxnPath choose(TxnReadView before, TxnRequest txn) {
+        boolean succeeded = CompareEvaluator.hold(before, txn.getCompareList());
         List<TxnPath> nested = List.of();
         for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
             if (!op.hasRequestTxn()) continue;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * checksum chain (spec FM-9 to FM-14).
  *
  * <p>Every single flipped bit in or between records is found. In the last segment a record that a crash can have torn
- * (spec FM-33) ends the reading; {@link TornTail} says which those are. Anything else wrong is {@link WalDamaged}.
+ * (spec FM-33) ends the reading; {@link TornWriteDetector} says which those are. Anything else wrong is {@link CorruptWalException}.
  */
 final class SegmentReader {
     /** The result of reading at the current position. */
@@ -97,7 +97,7 @@ final class SegmentReader {
         int at = file.load(start, length + padding);
         var bytes = file.bytes();
         if (!parser.parse(bytes, at, length, length)) {
-            return judge(TornTail.sectorLost(file, start, start + parser.seen()), parser.problem());
+            return judge(TornWriteDetector.sectorLost(file, start, start + parser.seen()), parser.problem());
         }
         if (parser.type() == RecordFrame.CRC) {
             checkChain();
@@ -136,11 +136,11 @@ final class SegmentReader {
         int computed = crc.value();
         crc.startFrom(before);
         long dataStart = start() + parser.dataFrom();
-        if (!TornTail.sectorLost(file, start(), dataStart + length)) return false;
+        if (!TornWriteDetector.sectorLost(file, start(), dataStart + length)) return false;
         var flipped = Crc32c.flippedByte(stored, computed, length);
         if (flipped.isEmpty()) return true;
-        long sector = TornTail.sectorOf(dataStart + flipped.getAsInt());
-        return flipped.getAsInt() < length && TornTail.sectorLost(file, Math.max(sector, start()), sector + 1);
+        long sector = TornWriteDetector.sectorOf(dataStart + flipped.getAsInt());
+        return flipped.getAsInt() < length && TornWriteDetector.sectorLost(file, Math.max(sector, start()), sector + 1);
     }
 
     /** The record claims to go on behind the end of the file: a crash kept it from growing, or the claim is false. */
@@ -149,7 +149,7 @@ final class SegmentReader {
         int front = (int) Math.min(left, RecordParser.MAX_HEAD_BYTES);
         int at = file.load(start, front);
         boolean tearable = parser.parse(file.bytes(), at, front, length)
-                || TornTail.sectorLost(file, start, start + parser.seen());
+                || TornWriteDetector.sectorLost(file, start, start + parser.seen());
         return judge(tearable, "record of " + length + " bytes goes beyond the end of the file");
     }
 
@@ -158,7 +158,7 @@ final class SegmentReader {
      * zero too; if it is not, the word is damaged.
      */
     private Found end() throws IOException {
-        long sectorEnd = TornTail.nextSector(offset);
+        long sectorEnd = TornWriteDetector.nextSector(offset);
         if (!file.isZero(start(), sectorEnd)) throw damaged("length word is zero, but data follows");
         int length = start() == sectorEnd ? recordWithoutPadding(sectorEnd) : 0;
         return length == 0
@@ -201,7 +201,7 @@ final class SegmentReader {
                 entrySeen |= record.type() == RecordFrame.ENTRY;
                 batchEnded |= record.type() == RecordFrame.MARK || (entrySeen && record.type() == RecordFrame.STATE);
             }
-        } catch (WalDamaged unclear) {
+        } catch (CorruptWalException unclear) {
             return true;
         }
         return false;
@@ -216,7 +216,7 @@ final class SegmentReader {
         return new Found.Torn(offset, reason);
     }
 
-    private WalDamaged damaged(String reason) {
-        return new WalDamaged(path, offset, reason);
+    private CorruptWalException damaged(String reason) {
+        return new CorruptWalException(path, offset, reason);
     }
 }

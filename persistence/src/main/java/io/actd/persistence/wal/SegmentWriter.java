@@ -6,7 +6,7 @@ import io.actd.protocol.wal.Metadata;
 import io.actd.protocol.wal.SnapshotMarkRecord;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,7 +15,7 @@ import java.nio.ByteOrder;
  * Encodes records behind one another into a segment and keeps the rolling checksum of the log (spec FM-12).
  *
  * <p>Records are gathered in a buffer that outlives segments; {@link #flush} hands it over in one write. A batch larger
- * than the buffer takes several, cut between sectors, so that a crash leaves no sector half written: {@link TornTail}
+ * than the buffer takes several, cut between sectors, so that a crash leaves no sector half written: {@link TornWriteDetector}
  * relies on that. Nothing here syncs. Every scalar is written, zero included (spec FM-3).
  */
 final class SegmentWriter {
@@ -65,7 +65,7 @@ final class SegmentWriter {
     /** Makes room: hands over everything but what is in an unfinished sector. */
     private void spill() throws IOException {
         int end = buffer.position();
-        int aligned = (int) (TornTail.sectorOf(flushedBytes + end) - flushedBytes);
+        int aligned = (int) (TornWriteDetector.sectorOf(flushedBytes + end) - flushedBytes);
         buffer.limit(aligned).position(0);
         file.write(toWrite, flushedBytes);
         flushedBytes += aligned;
@@ -109,7 +109,7 @@ final class SegmentWriter {
         record(RecordFrame.STATE, head.position(), NOTHING);
     }
 
-    void mark(SnapshotMark mark) throws IOException {
+    void mark(SnapshotMetadata mark) throws IOException {
         var message = SnapshotMarkRecord.newBuilder().setIndex(mark.index()).setTerm(mark.term());
         if (mark.index() > 0) { // spec FM-17
             message.setConfState(ConfState.newBuilder()

@@ -2,9 +2,9 @@ package io.actd.persistence.wal;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
-import io.actd.raft.invariant.Invariant;
 import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,8 +22,8 @@ public final class Wal implements AutoCloseable {
     private final Path directory;
     private final WalOptions options;
     private final WalMetadata metadata;
-    private final SegmentSupply supply;
-    private final HeldSegments segments;
+    private final SegmentPreallocator supply;
+    private final SegmentList segments;
     private final SegmentWriter writer;
     private @Nullable WalRecovery recovered;
     /** [persistent] last one written. */
@@ -52,7 +52,7 @@ public final class Wal implements AutoCloseable {
      */
     record Extent(List<Segment> segments, long endBytes) {}
 
-    private Wal(Environment environment, Path directory, WalOptions options, WalOpening.Opened opened)
+    private Wal(Environment environment, Path directory, WalOptions options, WalOpener.Opened opened)
             throws IOException {
         this.environment = environment;
         this.directory = directory;
@@ -62,8 +62,8 @@ public final class Wal implements AutoCloseable {
         this.hardState = opened.recovery().hardState();
         this.lastIndex = opened.recovery().lastIndex();
         this.markIndex = opened.recovery().mark().index();
-        this.segments = new HeldSegments(environment.disk(), options, environment.failpoints(), opened.segments());
-        this.supply = new SegmentSupply(environment.disk(), directory, options, environment.failpoints());
+        this.segments = new SegmentList(environment.disk(), options, environment.failpoints(), opened.segments());
+        this.supply = new SegmentPreallocator(environment.disk(), directory, options, environment.failpoints());
         this.segmentBytes = Math.min(segments.tail().file().size(), options.segmentBytes());
         this.writer = new SegmentWriter(segments.tail().file(), opened.endBytes(), opened.crc());
         this.extent = new Extent(segments.all(), opened.endBytes());
@@ -78,7 +78,7 @@ public final class Wal implements AutoCloseable {
         try {
             return disk.list(directory).stream().anyMatch(name -> name.endsWith(SegmentName.SUFFIX));
         } catch (IOException e) {
-            throw new WalFailed("list", directory, e);
+            throw new WalWriteException("list", directory, e);
         }
     }
 
@@ -100,15 +100,15 @@ public final class Wal implements AutoCloseable {
             createFiles(environment, absolute, metadata, options, beginning);
             return new Wal(environment, absolute, options, opening(environment, absolute, options));
         } catch (IOException e) {
-            throw new WalFailed("create", directory, e);
+            throw new WalWriteException("create", directory, e);
         }
     }
 
     /**
      * Opens an existing log and reads it. A torn end is cut off after a copy of the segment was made (spec FM-34).
      *
-     * @throws WalDamaged if it is damaged otherwise; nothing was changed then
-     * @throws WalFailed if it cannot be read, or is open elsewhere
+     * @throws CorruptWalException if it is damaged otherwise; nothing was changed then
+     * @throws WalWriteException if it cannot be read, or is open elsewhere
      */
     public static Wal open(Environment environment, Path directory, WalOptions options) {
         try {
@@ -119,33 +119,33 @@ public final class Wal implements AutoCloseable {
             wal.extent = new Extent(wal.segments.all(), wal.extent.endBytes());
             return wal;
         } catch (IOException e) {
-            throw new WalFailed("open", directory, e);
+            throw new WalWriteException("open", directory, e);
         }
     }
 
     /**
      * Reads a log without locking or changing it; a torn end is passed over. Not for a log this process has open.
      *
-     * @throws WalDamaged as {@link #open}
+     * @throws CorruptWalException as {@link #open}
      */
     public static WalRecovery read(Disk disk, Path directory) {
         try {
-            return new WalOpening(disk, directory.toAbsolutePath()).read();
+            return new WalOpener(disk, directory.toAbsolutePath()).read();
         } catch (IOException e) {
-            throw new WalFailed("read", directory, e);
+            throw new WalWriteException("read", directory, e);
         }
     }
 
     /**
      * The owner of the log, from its first records; {@link #open} checks the records behind them.
      *
-     * @throws WalDamaged if these can not be read
+     * @throws CorruptWalException if these can not be read
      */
     public static WalMetadata owner(Disk disk, Path directory) {
         try {
-            return new WalOpening(disk, directory.toAbsolutePath()).readHead();
+            return new WalOpener(disk, directory.toAbsolutePath()).readHead();
         } catch (IOException e) {
-            throw new WalFailed("read", directory, e);
+            throw new WalWriteException("read", directory, e);
         }
     }
 
@@ -168,7 +168,7 @@ public final class Wal implements AutoCloseable {
      * Writes the batch behind everything before and, if it owes a sync (spec FM-23), waits for it. A mark lets segments
      * before it go.
      *
-     * @throws WalFailed if the disk fails; this and every later call
+     * @throws WalWriteException if the disk fails; this and every later call
      */
     public synchronized void append(WalBatch batch) {
         if (!usable) throw new IllegalStateException("the log in " + directory + " has failed or is closed");
@@ -182,7 +182,7 @@ public final class Wal implements AutoCloseable {
             else if (writer.positionBytes() >= segmentBytes / 4) supply.prepare(bytesPerSync());
             extent = new Extent(segments.all(), writer.positionBytes());
         } catch (IOException e) {
-            throw new WalFailed("append to", segments.tail().path(), writer.positionBytes(), e);
+            throw new WalWriteException("append to", segments.tail().path(), writer.positionBytes(), e);
         }
         usable = true;
     }
@@ -198,7 +198,7 @@ public final class Wal implements AutoCloseable {
             }
             segments.close();
         } catch (IOException e) {
-            throw new WalFailed("close", segments.tail().path(), e);
+            throw new WalWriteException("close", segments.tail().path(), e);
         }
     }
 
@@ -228,7 +228,7 @@ public final class Wal implements AutoCloseable {
         environment.failpoints().hit(WalFailpoints.AFTER_WRITE);
     }
 
-    private void writeMark(@Nullable SnapshotMark mark) throws IOException {
+    private void writeMark(@Nullable SnapshotMetadata mark) throws IOException {
         if (mark == null) return;
         markIndex = Math.max(markIndex, mark.index());
         lastIndex = Math.max(lastIndex, markIndex);
@@ -253,7 +253,7 @@ public final class Wal implements AutoCloseable {
         environment.failpoints().hit(WalFailpoints.AFTER_SYNC);
     }
 
-    private void marked(SnapshotMark mark, long keepFromIndex) throws IOException {
+    private void marked(SnapshotMetadata mark, long keepFromIndex) throws IOException {
         environment.failpoints().hit(WalFailpoints.AFTER_MARK);
         segments.release(mark.index(), keepFromIndex);
     }
@@ -298,7 +298,7 @@ public final class Wal implements AutoCloseable {
             file.preallocate(options.firstSegmentBytes());
             var writer = new SegmentWriter(file, 0, 0);
             writeHead(writer, metadata);
-            writer.mark(SnapshotMark.NONE);
+            writer.mark(SnapshotMetadata.NONE);
             for (var entry : beginning.entries()) writer.entry(entry);
             if (beginning.hardState() != null) writer.state(beginning.hardState());
             writer.flush();
@@ -317,8 +317,8 @@ public final class Wal implements AutoCloseable {
         writer.metadata(metadata);
     }
 
-    private static WalOpening.Opened opening(Environment environment, Path directory, WalOptions options)
+    private static WalOpener.Opened opening(Environment environment, Path directory, WalOptions options)
             throws IOException {
-        return new WalOpening(environment.disk(), directory).openForAppend(options, environment.failpoints());
+        return new WalOpener(environment.disk(), directory).openForAppend(options, environment.failpoints());
     }
 }

@@ -2,7 +2,7 @@ package io.actd.persistence.wal;
 
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 public record WalBatch(
         List<Entry> entries,
         @Nullable HardState hardState,
-        @Nullable SnapshotMark mark,
+        @Nullable SnapshotMetadata mark,
         boolean mustSync,
         long keepFromIndex) {
     /** A batch whose mark lets go of all entries that it covers. */
-    public WalBatch(List<Entry> entries, @Nullable HardState hardState, @Nullable SnapshotMark mark, boolean mustSync) {
+    public WalBatch(
+            List<Entry> entries, @Nullable HardState hardState, @Nullable SnapshotMetadata mark, boolean mustSync) {
         this(entries, hardState, mark, mustSync, Long.MAX_VALUE);
     }
 }

@@ -2,7 +2,7 @@ package io.actd.persistence.wal;
 
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,11 +11,11 @@ import java.util.List;
  *
  * @param metadata member and cluster that the log belongs to
  * @param hardState the last one saved, {@link HardState#ZERO} if none
- * @param mark the last snapshot mark whose index is committed (spec FM-29), {@link SnapshotMark#NONE} in a young log; its
+ * @param mark the last snapshot mark whose index is committed (spec FM-29), {@link SnapshotMetadata#NONE} in a young log; its
  *     membership is empty in logs of etcd before 3.5
  * @param entries everything behind the mark, without gap; those replaced later are left out
  */
-public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMark mark, List<Entry> entries) {
+public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMetadata mark, List<Entry> entries) {
     public WalRecovery {
         entries = List.copyOf(entries);
     }

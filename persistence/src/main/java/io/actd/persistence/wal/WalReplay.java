@@ -1,10 +1,10 @@
 package io.actd.persistence.wal;
 
+import io.actd.persistence.wal.SegmentReader.Found.Good;
 import io.actd.protocol.wal.Metadata;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.wal.SegmentReader.Found.Good;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,11 +29,11 @@ final class WalReplay {
 
     private @Nullable WalMetadata metadata;
     private HardState hardState = HardState.ZERO;
-    private @Nullable SnapshotMark mark;
-    private final List<SnapshotMark> uncommittedMarks = new ArrayList<>();
+    private @Nullable SnapshotMetadata mark;
+    private final List<SnapshotMetadata> uncommittedMarks = new ArrayList<>();
     private final Map<Long, Long> termsOfMarks = new HashMap<>();
     private final List<Entry> entries = new ArrayList<>();
-    private @Nullable WalDamaged gap;
+    private @Nullable CorruptWalException gap;
     private Expect expect = Expect.CRC;
     private Path path = Path.of("");
 
@@ -72,18 +72,18 @@ final class WalReplay {
 
     /** The content of the log, which ends at {@code offset} of the current segment. */
     WalRecovery finish(long offset) {
-        if (metadata == null) throw new WalDamaged(path, offset, "no metadata");
-        if (mark == null) throw new WalDamaged(path, offset, "no snapshot mark within the committed entries");
+        if (metadata == null) throw new CorruptWalException(path, offset, "no metadata");
+        if (mark == null) throw new CorruptWalException(path, offset, "no snapshot mark within the committed entries");
         long firstIndex =
                 entries.isEmpty() ? mark.index() + 1 : entries.getFirst().index();
         if (firstIndex > mark.index() + 1) {
             if (gap != null) throw gap;
-            throw new WalDamaged(
+            throw new CorruptWalException(
                     path, offset, "entries start at " + firstIndex + ", the last mark is at " + mark.index());
         }
         var recovery = new WalRecovery(metadata, hardState, mark, entries);
         if (hardState.commitIndex() > recovery.lastIndex()) { // spec FM-35
-            throw new WalDamaged(
+            throw new CorruptWalException(
                     path,
                     offset,
                     "commit index " + hardState.commitIndex() + " is behind the last entry " + recovery.lastIndex());
@@ -92,14 +92,14 @@ final class WalReplay {
     }
 
     private void metadata(Good record) throws IOException {
-        var message = RecordContent.message(path, record, Metadata.parser());
+        var message = RecordDecoder.message(path, record, Metadata.parser());
         var read = new WalMetadata(message.getNodeID(), message.getClusterID());
         if (metadata != null && !metadata.equals(read)) throw damaged(record, "metadata differ from those before");
         metadata = read;
     }
 
     private void state(Good record) throws IOException {
-        hardState = RecordContent.state(path, record);
+        hardState = RecordDecoder.state(path, record);
         for (var candidate : uncommittedMarks) {
             if (candidate.index() <= hardState.commitIndex()) adopt(candidate);
         }
@@ -107,7 +107,7 @@ final class WalReplay {
     }
 
     private void mark(Good record) throws IOException {
-        var read = RecordContent.mark(path, record);
+        var read = RecordDecoder.mark(path, record);
         var earlierTerm = termsOfMarks.putIfAbsent(read.index(), read.term());
         if (earlierTerm != null && earlierTerm != read.term())
             throw damaged(record, "mark at index " + read.index() + " has another term than before");
@@ -115,7 +115,7 @@ final class WalReplay {
         else uncommittedMarks.add(read);
     }
 
-    private void adopt(SnapshotMark committed) {
+    private void adopt(SnapshotMetadata committed) {
         if (mark != null && committed.index() < mark.index()) return;
         mark = committed;
         int covered = 0;
@@ -127,7 +127,7 @@ final class WalReplay {
     }
 
     private void entry(Good record) throws IOException {
-        var entry = RecordContent.entry(path, record);
+        var entry = RecordDecoder.entry(path, record);
         if (mark != null && entry.index() <= mark.index()) return;
         if (!entries.isEmpty()) {
             long known = entry.index() - entries.getFirst().index();
@@ -143,7 +143,7 @@ final class WalReplay {
         entries.add(entry);
     }
 
-    private WalDamaged damaged(Good record, String reason) {
-        return RecordContent.damaged(path, record, reason);
+    private CorruptWalException damaged(Good record, String reason) {
+        return RecordDecoder.damaged(path, record, reason);
     }
 }

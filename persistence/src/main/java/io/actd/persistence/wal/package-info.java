@@ -5,9 +5,9 @@
  *
  * <pre>
  *   WalWriter ── WalJournal ── Wal ─┬─ SegmentWriter ── Crc32c        append
- *                                   ├─ SegmentSupply                  the next segment, made ahead of time
- *                                   ├─ HeldSegments                   locks, release, purge
- *                                   └─ WalOpening ── SegmentReader ── TornTail
+ *                                   ├─ SegmentPreallocator                  the next segment, made ahead of time
+ *                                   ├─ SegmentList                   locks, release, purge
+ *                                   └─ WalOpener ── SegmentReader ── TornWriteDetector
  *                                                └── WalReplay        recover
  * </pre>
  */

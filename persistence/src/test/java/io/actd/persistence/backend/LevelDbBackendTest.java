@@ -12,11 +12,8 @@ import com.google.common.base.Throwables;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
-import io.actd.raft.MemoryLost;
 import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.raft.LogRollbackException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,14 +37,14 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Library.class)
+@EnumSource(StorageEngine.class)
 final class LevelDbBackendTest {
-    private final Library library;
+    private final StorageEngine library;
 
     @TempDir
     Path directory;
 
-    LevelDbBackendTest(Library library) {
+    LevelDbBackendTest(StorageEngine library) {
         this.library = library;
     }
 
@@ -60,7 +57,7 @@ final class LevelDbBackendTest {
         var model = new TreeMap<String, String>();
         for (int round = 0; round < 6; round++) {
             // Named at first, found out from then on.
-            var wanted = round == 0 ? Optional.of(library) : Optional.<Library>empty();
+            var wanted = round == 0 ? Optional.of(library) : Optional.<StorageEngine>empty();
             var backend = LevelDbBackend.open(directory.resolve("db"), Clock.system(), new SystemDisk(), wanted);
             try (var rows = backend.scan(Bucket.KEY, new byte[0], null)) {
                 var seen = new TreeMap<String, String>();
@@ -94,7 +91,8 @@ final class LevelDbBackendTest {
         var content = Files.readAllBytes(table);
         var data = IntStream.of(1000, 7000, 13_000, 19_000);
         // RocksDB opens slowly, and verifies its index blocks itself.
-        var indexAndFooter = IntStream.range(content.length - (library == Library.LEVELDB ? 160 : 0), content.length);
+        var indexAndFooter =
+                IntStream.range(content.length - (library == StorageEngine.LEVELDB ? 160 : 0), content.length);
         int failures = 0;
         for (int at : IntStream.concat(data, indexAndFooter).toArray()) {
             var damaged = content.clone();
@@ -108,7 +106,9 @@ final class LevelDbBackendTest {
                     assertArrayEquals(bytes(value), backend.get(Bucket.KEY, bytes("k" + i)), "byte " + at);
                 }
             } catch (UncheckedIOException e) {
-                assertTrue(Throwables.getCausalChain(e).stream().anyMatch(MemoryLost.class::isInstance), e::toString);
+                assertTrue(
+                        Throwables.getCausalChain(e).stream().anyMatch(LogRollbackException.class::isInstance),
+                        e::toString);
                 failures++;
             }
         }
@@ -118,7 +118,7 @@ final class LevelDbBackendTest {
     @Test
     void anotherLibrary_isRefused() {
         open().close();
-        var other = library == Library.LEVELDB ? Library.ROCKSDB : Library.LEVELDB;
+        var other = library == StorageEngine.LEVELDB ? StorageEngine.ROCKSDB : StorageEngine.LEVELDB;
         var refused = assertThrows(
                 UncheckedIOException.class,
                 () -> LevelDbBackend.open(
@@ -144,7 +144,7 @@ final class LevelDbBackendTest {
     /** LevelDB syncs the tables it makes, and of its logs the last one only; a large one keeps the disk from others. */
     @Test
     void writesNotSynced_areInSmallTables_beforeASyncedOneFollows() throws IOException {
-        assumeTrue(library == Library.LEVELDB, "this is about its files");
+        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
         var value = new byte[64 << 10];
         var backend = open();
         for (int i = 0; i < 400; i++) {
@@ -171,7 +171,7 @@ final class LevelDbBackendTest {
 
     @Test
     void largeSyncedBatch_isInATable_whenItsWriteReturns() throws IOException {
-        assumeTrue(library == Library.LEVELDB, "this is about its files");
+        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
         var value = new byte[1 << 20];
         new Random(1).nextBytes(value);
         var rows = new WriteBatch();
@@ -351,7 +351,7 @@ final class LevelDbBackendTest {
     /** LevelDB alone would open without the batch. */
     @Test
     void anyFlippedBitInABatchThatIsNotTheLast_isRefused() throws IOException {
-        assumeTrue(library == Library.LEVELDB, "this is about its files");
+        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
         int lastBatch = startOfLastBatch(content);
@@ -370,7 +370,7 @@ final class LevelDbBackendTest {
 
     @Test
     void tornLastBatch_isLeftOut() throws IOException {
-        assumeTrue(library == Library.LEVELDB, "this is about its files");
+        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
         int from = startOfLastBatch(content);
@@ -382,7 +382,7 @@ final class LevelDbBackendTest {
         backend.close();
     }
 
-    /** The log begins with the empty batch that {@link Library#LEVELDB} writes when it opens a store. */
+    /** The log begins with the empty batch that {@link StorageEngine#LEVELDB} writes when it opens a store. */
     private static int startOfLastBatch(byte[] log) {
         return endOfRecord(log, endOfRecord(log, endOfRecord(log, 0)));
     }

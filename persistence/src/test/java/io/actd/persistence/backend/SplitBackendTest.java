@@ -9,9 +9,6 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.testkit.FailpointSchedule;
 import java.io.IOException;
@@ -27,12 +24,12 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ParameterizedClass
-@EnumSource(Library.class)
+@EnumSource(StorageEngine.class)
 final class SplitBackendTest {
     private static final String BETWEEN = "backend-after-revisions";
     private static final byte[] FIRST = {};
 
-    private final Library library;
+    private final StorageEngine library;
     private final Failpoints failpoints = new Failpoints();
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new Random(1), failpoints);
@@ -40,12 +37,12 @@ final class SplitBackendTest {
     @TempDir
     Path directory;
 
-    SplitBackendTest(Library library) {
+    SplitBackendTest(StorageEngine library) {
         this.library = library;
     }
 
     private Backend open() {
-        return Engine.of(Optional.of(library)).open(directory, environment);
+        return BackendFactory.of(Optional.of(library)).open(directory, environment);
     }
 
     /** Puts a row of each number into both databases. */

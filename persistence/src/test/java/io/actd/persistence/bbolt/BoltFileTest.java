@@ -27,10 +27,10 @@ class BoltFileTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_snapshot_of_etcd_reads_as_etcd_reads_it(Recorded recorded) throws IOException {
+    void a_snapshot_of_etcd_reads_as_etcd_reads_it(EtcdSnapshots recorded) throws IOException {
         try (var file = BoltFile.open(recorded.copyTo(directory))) {
             assertEquals(recorded.sizeBytes, file.sizeBytes());
-            assertEquals(recorded.hash, Recorded.hash(file));
+            assertEquals(recorded.hash, EtcdSnapshots.hash(file));
             assertEquals(
                     "[alarm, auth, authRoles, authUsers, cluster, key, lease, members, members_removed, meta]",
                     file.buckets().toString());
@@ -40,7 +40,7 @@ class BoltFileTest {
 
     @Test
     void a_bucket_that_is_not_there_has_no_rows() throws IOException {
-        try (var file = BoltFile.open(Recorded.SMALL.copyTo(directory))) {
+        try (var file = BoltFile.open(EtcdSnapshots.SMALL.copyTo(directory))) {
             file.read("nothing", (key, value) -> assertEquals("", new String(key, UTF_8)));
         }
     }
@@ -73,10 +73,10 @@ class BoltFileTest {
 
     @Test
     void a_file_that_is_cut_off_is_refused_with_the_page() throws IOException {
-        var path = Recorded.LARGE.copyTo(directory);
+        var path = EtcdSnapshots.LARGE.copyTo(directory);
         var whole = Files.readAllBytes(path);
         Files.write(path, Arrays.copyOf(whole, 100_000));
-        var refused = assertThrows(BoltDamaged.class, () -> BoltFile.open(path));
+        var refused = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
         assertEquals(
                 "damaged at page 24: the file ends here, 522592 of 622592 bytes are missing", refused.getMessage());
     }
@@ -84,25 +84,25 @@ class BoltFileTest {
     @Test
     void another_file_is_refused() throws IOException {
         var path = Files.writeString(directory.resolve("text"), "no database");
-        var refused = assertThrows(BoltDamaged.class, () -> BoltFile.open(path));
+        var refused = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
         assertEquals("not a file of bbolt: neither of its first two pages is valid", refused.getMessage());
     }
 
     @Test
     void the_second_meta_page_counts_when_the_first_is_damaged() throws IOException {
-        var path = Recorded.SMALL.copyTo(directory);
+        var path = EtcdSnapshots.SMALL.copyTo(directory);
         var bytes = Files.readAllBytes(path);
         bytes[40] ^= 1;
         Files.write(path, bytes);
         try (var file = BoltFile.open(path)) {
-            assertEquals(Recorded.SMALL.hash, Recorded.hash(file));
+            assertEquals(EtcdSnapshots.SMALL.hash, EtcdSnapshots.hash(file));
         }
     }
 
     /** After random damage, reading gives the same rows, rows with other contents, or a refusal; never anything else. */
     @Test
     void damage_is_refused_or_harmless() throws IOException {
-        var path = Recorded.LARGE.copyTo(directory);
+        var path = EtcdSnapshots.LARGE.copyTo(directory);
         var whole = Files.readAllBytes(path);
         var random = new Random(7);
         int refused = 0;
@@ -113,8 +113,8 @@ class BoltFileTest {
             for (int i = 0; i < 4; i++) damaged[page * 4096 + random.nextInt(200)] = (byte) random.nextInt();
             Files.write(path, damaged);
             try (var file = BoltFile.open(path)) {
-                Recorded.hash(file);
-            } catch (BoltDamaged e) {
+                EtcdSnapshots.hash(file);
+            } catch (CorruptBoltFileException e) {
                 refused++;
             }
         }
@@ -123,10 +123,10 @@ class BoltFileTest {
 
     @Test
     void a_page_that_two_parents_name_is_refused() throws IOException {
-        var path = Recorded.LARGE.copyTo(directory);
+        var path = EtcdSnapshots.LARGE.copyTo(directory);
         var image = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         var branches = new ArrayList<Integer>();
-        for (int page = 2; page < Recorded.LARGE.sizeBytes / 4096; page++) {
+        for (int page = 2; page < EtcdSnapshots.LARGE.sizeBytes / 4096; page++) {
             if (image.getShort(page * 4096 + 8) == Page.BRANCH && image.getShort(page * 4096 + 10) > 2) {
                 branches.add(page);
             }
@@ -138,16 +138,16 @@ class BoltFileTest {
         }
         Files.write(path, image.array());
         try (var file = BoltFile.open(path)) {
-            assertThrows(BoltDamaged.class, () -> Recorded.hash(file));
+            assertThrows(CorruptBoltFileException.class, () -> EtcdSnapshots.hash(file));
         }
     }
 
     @Test
     void a_file_that_is_written_to_is_noticed() throws IOException {
-        var path = Recorded.SMALL.copyTo(directory);
+        var path = EtcdSnapshots.SMALL.copyTo(directory);
         var bytes = Files.readAllBytes(path);
         try (var file = BoltFile.open(path)) {
-            var next = new Meta(4096, 2, bytes.length / 4096, 1000);
+            var next = new MetaPage(4096, 2, bytes.length / 4096, 1000);
             System.arraycopy(next.encode(0), 0, bytes, 0, 4096);
             Files.write(path, bytes);
             assertFalse(file.isUnchanged());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk keeps its identity for as long as it keeps its log (ADR 8). */
 class DiskIdentityTest {
-    private static final History HISTORY = History.founded(Map.of(1L, 11L, -2L, 12L), 1234);
+    private static final Incarnation HISTORY = Incarnation.founded(Map.of(1L, 11L, -2L, 12L), 1234);
 
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
@@ -73,7 +73,7 @@ class DiskIdentityTest {
         createLog();
         var made = now();
         assertTrue(made.used());
-        assertEquals(History.unnamed(77), made.history());
+        assertEquals(Incarnation.unnamed(77), made.history());
         assertEquals(made, now());
     }
 
@@ -94,7 +94,7 @@ class DiskIdentityTest {
                 }
                 """);
         assertEquals(
-                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of(1L, 11L))),
+                new DiskIdentity(0xf00000000000000bL, true, new Incarnation(12, 1234, Map.of(1L, 11L))),
                 DiskIdentity.read(environment.disk(), walDir()));
         Files.writeString(file, """
                 {
@@ -107,7 +107,7 @@ class DiskIdentityTest {
                 }
                 """);
         assertEquals(
-                new DiskIdentity(0xf00000000000000bL, true, new History(12, 1234, Map.of())),
+                new DiskIdentity(0xf00000000000000bL, true, new Incarnation(12, 1234, Map.of())),
                 DiskIdentity.read(environment.disk(), walDir()));
     }
 

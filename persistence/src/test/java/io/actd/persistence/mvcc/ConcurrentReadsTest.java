@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.backend.Engine;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Random;
@@ -39,7 +39,7 @@ final class ConcurrentReadsTest {
     @Test
     void everyRead_showsExactlyOneRevision(@TempDir Path directory) throws Exception {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
-        var engine = Engine.NATIVE.open(directory.resolve("db"), real);
+        var engine = BackendFactory.NATIVE.open(directory.resolve("db"), real);
         var backend = new BufferedBackend(engine, new Failpoints());
         var store = MvccStore.load(backend, TestEnvironment.of(new Failpoints()), (key, lease) -> {}, 100_000);
         try (var threads = Executors.newCachedThreadPool()) {
@@ -107,7 +107,7 @@ final class ConcurrentReadsTest {
             if (older.refusal() == null) {
                 assertOneRevision(older, at);
             } else {
-                assertEquals(Refusal.COMPACTED, older.refusal());
+                assertEquals(EtcdError.COMPACTED, older.refusal());
                 assertTrue(store.compactedRevision() > at);
             }
             var page = store.history(at, lastSeen, key -> true, 10, 100_000);

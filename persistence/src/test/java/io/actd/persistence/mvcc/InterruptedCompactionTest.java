@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.mvcc.StoreMember.Command;
+import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
 import io.actd.persistence.testkit.MemoryBackend;
 import java.util.List;
@@ -41,14 +41,14 @@ final class InterruptedCompactionTest {
         }
     }
 
-    private static StoreMember finishedWithoutTrouble() {
+    private static RecoverableStore finishedWithoutTrouble() {
         var member = written(new MemoryBackend());
         member.compactAll();
         return member;
     }
 
-    private static StoreMember written(MemoryBackend engine) {
-        var member = new StoreMember(engine, same -> {
+    private static RecoverableStore written(MemoryBackend engine) {
+        var member = new RecoverableStore(engine, same -> {
             engine.crash();
             return same;
         });
@@ -63,7 +63,7 @@ final class InterruptedCompactionTest {
     }
 
     /** False if the compaction ended before that. */
-    private static boolean dieAfter(int batches, StoreMember member) {
+    private static boolean dieAfter(int batches, RecoverableStore member) {
         int[] left = {batches};
         member.failpoints.arm("compaction-after-batch", name -> {
             if (--left[0] == 0) throw new Died();
@@ -76,7 +76,7 @@ final class InterruptedCompactionTest {
         }
     }
 
-    private static void assertSameReads(StoreMember expected, StoreMember member) {
+    private static void assertSameReads(RecoverableStore expected, RecoverableStore member) {
         var all = KeyRange.of(ByteString.copyFrom(new byte[] {0}), ByteString.copyFrom(new byte[] {0}));
         for (long at = COMPACT_AT; at <= WRITES + 1; at++) {
             assertEquals(expected.store.range(all, at, 0), member.store.range(all, at, 0));

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.testkit.MemoryBackend;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -110,7 +110,7 @@ final class LargeWriteTest {
         long revision = store.revision();
         deleteAll();
         try (var view = backend.flushed();
-                var rows = view.scan(Bucket.KEY, RowKeys.start(revision + 1), null)) {
+                var rows = view.scan(Bucket.KEY, RevisionKeys.start(revision + 1), null)) {
             assertFalse(rows.next());
         }
     }

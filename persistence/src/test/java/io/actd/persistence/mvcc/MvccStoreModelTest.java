@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.persistence.backend.Engine;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.mvcc.StoreMember.Command;
+import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
-import io.actd.protocol.Refusal;
-import io.actd.protocol.mvcc.Event;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.mvcc.Event;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,15 +48,15 @@ final class MvccStoreModelTest {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
         for (long seed = 1; seed <= 4; seed++) {
             var path = directory.resolve("db" + seed);
-            run(seed, Engine.NATIVE.open(path, real), old -> {
+            run(seed, BackendFactory.NATIVE.open(path, real), old -> {
                 old.close();
-                return Engine.NATIVE.open(path, real);
+                return BackendFactory.NATIVE.open(path, real);
             });
         }
     }
 
     private static void run(long seed, Backend engine, UnaryOperator<Backend> reopen) {
-        var story = new Story(new Random(seed), new StoreMember(engine, reopen));
+        var story = new Story(new Random(seed), new RecoverableStore(engine, reopen));
         try {
             for (int i = 0; i < STEPS; i++) story.step();
             story.end();
@@ -67,13 +67,13 @@ final class MvccStoreModelTest {
 
     private static final class Story {
         private final Random random;
-        private final StoreMember member;
+        private final RecoverableStore member;
         private final StoreModel model = new StoreModel();
         // FM-76: hashes by compacted revision, as (hash, compacted revision before).
         private final Map<Long, List<Long>> expectedHashes = new HashMap<>();
         private final Map<Long, List<Long>> keptHashes = new HashMap<>();
 
-        Story(Random random, StoreMember member) {
+        Story(Random random, RecoverableStore member) {
             this.random = random;
             this.member = member;
         }
@@ -117,13 +117,13 @@ final class MvccStoreModelTest {
         private void compact() {
             long at = model.revision - random.nextInt(30);
             if (at <= model.compacted) {
-                assertEquals(Refusal.COMPACTED, member.store.compact(at));
+                assertEquals(EtcdError.COMPACTED, member.store.compact(at));
             } else {
                 expectedHashes.put(at, List.of((long) model.hash(at), model.compacted));
                 model.compact(at);
                 member.apply(new Command(List.of(), at));
             }
-            assertEquals(Refusal.FUTURE_REVISION, member.store.compact(model.revision + 1));
+            assertEquals(EtcdError.FUTURE_REVISION, member.store.compact(model.revision + 1));
             assertEquals(model.compacted, member.store.compactedRevision());
         }
 
@@ -151,9 +151,9 @@ final class MvccStoreModelTest {
             var result = store.range(range, at, limit);
             assertEquals(model.revision, result.storeRevision());
             if (at > model.revision) {
-                assertEquals(Refusal.FUTURE_REVISION, result.refusal());
+                assertEquals(EtcdError.FUTURE_REVISION, result.refusal());
             } else if (at > 0 && at < model.compacted) {
-                assertEquals(Refusal.COMPACTED, result.refusal());
+                assertEquals(EtcdError.COMPACTED, result.refusal());
                 assertNull(store.getAt(range.key(), at));
             } else {
                 assertNull(result.refusal());
@@ -171,7 +171,7 @@ final class MvccStoreModelTest {
             var range = range();
             if (from < model.compacted) {
                 assertEquals(
-                        Refusal.COMPACTED,
+                        EtcdError.COMPACTED,
                         member.store
                                 .history(from, model.revision, range::contains, 10, 1000)
                                 .refusal());
@@ -211,7 +211,7 @@ final class MvccStoreModelTest {
                 assertEquals(kept, List.of((long) result.hash(), result.compactRevision()));
             } else if (at < model.compacted) {
                 if (result.refusal() == null) return;
-                assertEquals(Refusal.COMPACTED, result.refusal());
+                assertEquals(EtcdError.COMPACTED, result.refusal());
             } else if (result.compactRevision() == model.compacted) {
                 assertEquals(model.hash(at), result.hash());
             }

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
-import io.actd.persistence.mvcc.StoreMember.Command;
+import io.actd.persistence.mvcc.RecoverableStore.Command;
 import io.actd.persistence.mvcc.StoreModel.Op;
-import io.actd.protocol.Refusal;
-import io.actd.protocol.mvcc.Event;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.mvcc.Event;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Single statements of the spec about the store. */
 final class MvccStoreTest {
     private final MemoryBackend engine = new MemoryBackend();
-    private final StoreMember member = new StoreMember(engine, same -> {
+    private final RecoverableStore member = new RecoverableStore(engine, same -> {
         engine.crash();
         return same;
     });
@@ -39,7 +39,7 @@ final class MvccStoreTest {
         assertEquals(3153096970L, Integer.toUnsignedLong(member.hash(4)));
         assertEquals(3305255506L, Integer.toUnsignedLong(member.hash(2)));
         assertEquals(-1, member.store.hashKv(0).compactRevision());
-        assertEquals(Refusal.FUTURE_REVISION, member.store.hashKv(5).refusal());
+        assertEquals(EtcdError.FUTURE_REVISION, member.store.hashKv(5).refusal());
         for (int before : new int[] {-1, -7}) { // of nothing (seen with etcd 3.7.1)
             assertEquals(before, member.store.hashKv(before).hashRevision());
             assertEquals(1084519789, member.store.hashKv(before).hash());
@@ -160,9 +160,9 @@ final class MvccStoreTest {
         assertEquals(2, page.revisions().size());
         var deleted = page.revisions().getFirst().events().getFirst();
         assertEquals(Event.EventType.DELETE, deleted.getType());
-        assertEquals(Pairs.deleted(key("a"), 3), deleted.getKv());
+        assertEquals(KeyValueDecoder.deleted(key("a"), 3), deleted.getKv());
         assertEquals(
-                Refusal.COMPACTED,
+                EtcdError.COMPACTED,
                 member.store.history(2, 4, key -> true, 100, 1000).refusal());
     }
 
@@ -199,10 +199,10 @@ final class MvccStoreTest {
     @Test
     void compact_refusesAsTheSpecSays() {
         // spec C-1
-        assertEquals(Refusal.COMPACTED, member.store.compact(-1));
-        assertEquals(Refusal.FUTURE_REVISION, member.store.compact(2));
+        assertEquals(EtcdError.COMPACTED, member.store.compact(-1));
+        assertEquals(EtcdError.FUTURE_REVISION, member.store.compact(2));
         assertNull(member.store.compact(0));
-        assertEquals(Refusal.COMPACTED, member.store.compact(0));
+        assertEquals(EtcdError.COMPACTED, member.store.compact(0));
         assertNull(member.store.compact(1));
         assertNull(member.store.compactionRun(), "not flushed yet");
         member.flush();
@@ -228,7 +228,7 @@ final class MvccStoreTest {
     void rowWithoutValue_isARevisionButNoKey() {
         // spec FM-65: left by snapshot restore --bump-revision
         var bump = new WriteBatch();
-        bump.put(Bucket.KEY, RowKeys.put(1_000_000, 0), new byte[0]);
+        bump.put(Bucket.KEY, RevisionKeys.put(1_000_000, 0), new byte[0]);
         engine.write(bump, true);
         member.crash();
         assertEquals(1_000_000, member.store.revision());
@@ -257,7 +257,7 @@ final class MvccStoreTest {
 
     @Test
     void sameCommandsFlushedAtDifferentMoments_giveTheSameHashes() {
-        var other = new StoreMember(new MemoryBackend(), same -> same);
+        var other = new RecoverableStore(new MemoryBackend(), same -> same);
         for (int i = 0; i < 60; i++) {
             var command = i % 20 == 19
                     ? new Command(List.of(), i - 5)

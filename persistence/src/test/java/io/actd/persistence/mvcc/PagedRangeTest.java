@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.protocol.Refusal;
 import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.protocol.EtcdError;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,7 +68,7 @@ final class PagedRangeTest {
             var rest = pages.next(Long.MAX_VALUE);
             assertEquals(9, rest.size());
             for (var pair : rest) assertEquals("old", pair.getValue().toStringUtf8());
-            assertEquals(Refusal.COMPACTED, store.range(ALL, 5, 0).refusal(), "new reads are refused meanwhile");
+            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).refusal(), "new reads are refused meanwhile");
             txn.close();
             assertFalse(run.step(100));
         }
@@ -85,7 +85,7 @@ final class PagedRangeTest {
             assertTrue(run.step(100));
             now.addAndGet(OpenReads.PATIENCE_NANOS + 1);
             assertFalse(run.step(100));
-            assertThrows(ReadOvertaken.class, () -> pages.next(1));
+            assertThrows(ReadCompactedException.class, () -> pages.next(1));
         }
     }
 
@@ -100,7 +100,7 @@ final class PagedRangeTest {
 
     @Test
     void compactionsFasterThanTheyRun_queueStaysBounded() {
-        for (int i = 0; i < 3 * Compactions.MAX_UNFINISHED; i++) {
+        for (int i = 0; i < 3 * CompactionQueue.MAX_UNFINISHED; i++) {
             putAll("v");
             assertNull(store.compact(store.revision()));
         }
@@ -109,7 +109,7 @@ final class PagedRangeTest {
         for (var run = store.compactionRun(); run != null; run = store.compactionRun(), runs++) {
             while (run.step(1_000)) {}
         }
-        assertEquals(Compactions.MAX_UNFINISHED, runs);
+        assertEquals(CompactionQueue.MAX_UNFINISHED, runs);
         var flushed = store.flushed();
         flushed.view().close();
         assertEquals(10, flushed.mostRows());

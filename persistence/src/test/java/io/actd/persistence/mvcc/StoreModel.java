@@ -102,7 +102,9 @@ final class StoreModel {
             if (change.main <= compacted && !keep.isEmpty() && !keep.contains(change)) continue;
             if (change.main == compacted && change.deleted) continue;
             crc.update(
-                    change.deleted ? RowKeys.tombstone(change.main, change.sub) : RowKeys.put(change.main, change.sub));
+                    change.deleted
+                            ? RevisionKeys.tombstone(change.main, change.sub)
+                            : RevisionKeys.put(change.main, change.sub));
             crc.update(change.kv.toByteArray());
         }
         return (int) crc.getValue();

@@ -1,22 +1,18 @@
 package io.actd.persistence.snapshot;
 
-import static io.actd.persistence.snapshot.Stores.CLUSTER;
-import static io.actd.persistence.snapshot.Stores.mark;
+import static io.actd.persistence.snapshot.SampleStores.CLUSTER;
+import static io.actd.persistence.snapshot.SampleStores.mark;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.backend.Engine;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.WriteBatch;
-import io.actd.raft.Entry;
-import io.actd.raft.HardState;
-import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.state.StoredMark;
+import io.actd.persistence.state.ConsistentIndexReader;
 import io.actd.persistence.testkit.FailpointSchedule.Reached;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.wal.Wal;
@@ -24,6 +20,10 @@ import io.actd.persistence.wal.WalBatch;
 import io.actd.persistence.wal.WalFailpoints;
 import io.actd.persistence.wal.WalMetadata;
 import io.actd.persistence.wal.WalOptions;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.Payload;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,11 +47,11 @@ class StoreDirectoriesTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Failpoints failpoints = new Failpoints();
     private final Environment environment = new Environment(Clock.system(), disk, new SplittableRandom(1), failpoints);
-    private final MemoryEngines engines = new MemoryEngines();
+    private final MemoryBackendFactory engines = new MemoryBackendFactory();
     private final StoreDirectories stores = new StoreDirectories(engines, environment, SNAP);
 
     static List<String> failpoints() {
-        var names = new ArrayList<>(CopyFailpoints.ALL);
+        var names = new ArrayList<>(SnapshotFailpoints.ALL);
         names.addAll(List.of(WalFailpoints.BEFORE_WRITE, WalFailpoints.AFTER_WRITE, WalFailpoints.AFTER_SYNC));
         names.add(WalFailpoints.AFTER_MARK);
         return names;
@@ -68,7 +68,7 @@ class StoreDirectoriesTest {
 
     private void story(String failpoint, SplittableRandom random) throws IOException {
         disk.createDirectories(SNAP);
-        var leader = Stores.random(random.nextLong(), 100, 3);
+        var leader = SampleStores.random(random.nextLong(), 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             // Behind what is committed the log differs from the leader's, at times beyond its mark.
             wal.append(
@@ -101,9 +101,10 @@ class StoreDirectoriesTest {
     }
 
     /** As the actors do it, in their order. */
-    private void install(Wal wal, Backend leader, SnapshotMark mark) {
+    private void install(Wal wal, Backend leader, SnapshotMetadata mark) {
         try (var builder = stores.build(CLUSTER, mark)) {
-            for (var slice : Stores.slices(leader, 300)) builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+            for (var slice : SampleStores.slices(leader, 300))
+                builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
         }
         wal.append(new WalBatch(List.of(), new HardState(3, 0, mark.index()), mark, true));
         stores.delete("db");
@@ -113,9 +114,9 @@ class StoreDirectoriesTest {
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
             var log = wal.recovered();
             var store = stores.openFor(log);
-            long applied = StoredMark.entry(store.engine()).index();
+            long applied = ConsistentIndexReader.entry(store.engine()).index();
             if (log.mark().index() == 100) {
-                assertEquals(Stores.rows(leader), Stores.rows(store.engine()));
+                assertEquals(SampleStores.rows(leader), SampleStores.rows(store.engine()));
                 assertEquals(100, log.lastIndex());
             } else {
                 assertEquals(40, applied);
@@ -127,8 +128,8 @@ class StoreDirectoriesTest {
 
     private static void fill(Backend engine, long index, long term) {
         var rows = new WriteBatch();
-        Stores.meta(rows, "consistent_index", index);
-        Stores.meta(rows, "term", term);
+        SampleStores.meta(rows, "consistent_index", index);
+        SampleStores.meta(rows, "term", term);
         engine.write(rows, true);
     }
 
@@ -141,10 +142,11 @@ class StoreDirectoriesTest {
     @Test
     void neverInstalled_isRemovedAtTheStart_alsoOnceTheLogHasPassedIt() throws IOException {
         disk.createDirectories(SNAP);
-        var leader = Stores.random(7, 100, 3);
+        var leader = SampleStores.random(7, 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             try (var builder = stores.build(CLUSTER, mark(100, 3))) {
-                for (var slice : Stores.slices(leader, 300)) builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+                for (var slice : SampleStores.slices(leader, 300))
+                    builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
             }
             // Then the log caught up by itself, and the store in use with it.
             wal.append(new WalBatch(entries(3, 1, 200), new HardState(3, 1, 200), null, true));
@@ -160,7 +162,7 @@ class StoreDirectoriesTest {
     @Test
     void leftoverThatCanNotEvenBeRead_isRemoved(@TempDir Path directory) throws IOException {
         var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
-        var realStores = new StoreDirectories(Engine.NATIVE, real, directory);
+        var realStores = new StoreDirectories(BackendFactory.NATIVE, real, directory);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
             try (var used = realStores.open("db").engine()) {
@@ -174,7 +176,7 @@ class StoreDirectoriesTest {
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS);
                 var engine = realStores.openFor(wal.recovered()).engine()) {
-            assertEquals(40, StoredMark.entry(engine).index());
+            assertEquals(40, ConsistentIndexReader.entry(engine).index());
         }
         assertEquals(List.of("db"), real.disk().list(directory));
     }
@@ -184,15 +186,16 @@ class StoreDirectoriesTest {
         var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
         var snap = directory.resolve("snap");
         real.disk().createDirectories(snap);
-        var realStores = new StoreDirectories(Engine.NATIVE, real, snap);
-        var leader = Stores.random(8, 100, 3);
+        var realStores = new StoreDirectories(BackendFactory.NATIVE, real, snap);
+        var leader = SampleStores.random(8, 100, 3);
         try (var wal = Wal.create(real, directory.resolve("wal"), new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
             try (var old = realStores.open("db").engine()) {
                 fill(old, 40, 2);
             }
             try (var builder = realStores.build(CLUSTER, mark(100, 3))) {
-                for (var slice : Stores.slices(leader, 300)) builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+                for (var slice : SampleStores.slices(leader, 300))
+                    builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
             }
             wal.append(new WalBatch(List.of(), new HardState(3, 0, 100), mark(100, 3), true));
         }
@@ -200,7 +203,7 @@ class StoreDirectoriesTest {
             var store = realStores.openFor(wal.recovered());
             try (var engine = store.engine()) {
                 assertEquals(StoreDirectories.nameOf(100), store.name());
-                assertEquals(Stores.rows(leader), Stores.rows(engine));
+                assertEquals(SampleStores.rows(leader), SampleStores.rows(engine));
             }
         }
         assertEquals(List.of(StoreDirectories.nameOf(100)), real.disk().list(snap));

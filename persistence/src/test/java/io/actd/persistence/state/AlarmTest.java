@@ -1,20 +1,20 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.op;
-import static io.actd.persistence.state.Requests.put;
-import static io.actd.persistence.state.Requests.txn;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Alarms and space (spec MT-1 to MT-8). */
 class AlarmTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     @AfterEach
     void close() {
@@ -51,7 +51,7 @@ class AlarmTest {
         assertInstanceOf(Outcome.Ok.class, machine.apply(command).outcome());
     }
 
-    private void refused(Refusal expected, InternalRaftRequest.Builder command) {
+    private void refused(EtcdError expected, InternalRaftRequest.Builder command) {
         assertEquals(expected, refusal(machine.apply(command)));
     }
 
@@ -87,7 +87,7 @@ class AlarmTest {
     @Test
     void undefined_action_is_refused() { // spec MT-4, §21 3
         refused(
-                Refusal.INVALID_ALARM_ACTION,
+                EtcdError.INVALID_ALARM_ACTION,
                 command().setAlarm(AlarmRequest.newBuilder().setActionValue(3)));
     }
 
@@ -109,7 +109,7 @@ class AlarmTest {
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
         assertFalse(
                 machine.state().stoppedForSpace(command().setPut(put("b", "1")).build()));
-        refused(Refusal.CORRUPT, command().setPut(put("b", "1")));
+        refused(EtcdError.CORRUPT, command().setPut(put("b", "1")));
     }
 
     @Test
@@ -117,13 +117,13 @@ class AlarmTest {
         machine.grant(11, 60);
         machine.put(put("a", "1").setLease(11));
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);
-        refused(Refusal.NO_SPACE, command().setPut(put("b", "1")));
-        refused(Refusal.NO_SPACE, Machine.grantCommand(12, 60));
-        refused(Refusal.NO_SPACE, command().setTxn(TxnRequest.newBuilder().addFailure(op(txn(op(put("b", "1")))))));
+        refused(EtcdError.NO_SPACE, command().setPut(put("b", "1")));
+        refused(EtcdError.NO_SPACE, StateMachineFixture.grantCommand(12, 60));
+        refused(EtcdError.NO_SPACE, command().setTxn(TxnRequest.newBuilder().addFailure(op(txn(op(put("b", "1")))))));
         accepted(command().setTxn(txn(op(delete("zz")), op(get("a")))));
         accepted(command().setDeleteRange(delete("zz")));
         accepted(command().setCompaction(CompactionRequest.newBuilder().setRevision(1)));
-        accepted(Machine.revokeCommand(11));
+        accepted(StateMachineFixture.revokeCommand(11));
         assertEquals(0, machine.range(get("a")).getCount());
         ask(AlarmAction.DEACTIVATE, 99, AlarmType.NOSPACE);
         accepted(command().setPut(put("b", "1")));
@@ -135,14 +135,14 @@ class AlarmTest {
         machine.put("a", "1");
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
         ask(AlarmAction.ACTIVATE, 98, AlarmType.NOSPACE);
-        refused(Refusal.CORRUPT, command().setPut(put("b", "1")));
-        refused(Refusal.CORRUPT, command().setDeleteRange(delete("b")));
-        refused(Refusal.CORRUPT, command().setTxn(txn(op(delete("b")))));
+        refused(EtcdError.CORRUPT, command().setPut(put("b", "1")));
+        refused(EtcdError.CORRUPT, command().setDeleteRange(delete("b")));
+        refused(EtcdError.CORRUPT, command().setTxn(txn(op(delete("b")))));
         refused(
-                Refusal.CORRUPT,
+                EtcdError.CORRUPT,
                 command().setCompaction(CompactionRequest.newBuilder().setRevision(1)));
-        refused(Refusal.CORRUPT, Machine.grantCommand(12, 60));
-        refused(Refusal.CORRUPT, Machine.revokeCommand(11));
+        refused(EtcdError.CORRUPT, StateMachineFixture.grantCommand(12, 60));
+        refused(EtcdError.CORRUPT, StateMachineFixture.revokeCommand(11));
         accepted(command().setTxn(txn(op(get("a")))));
         assertEquals(1, machine.range(get("a")).getCount());
         assertInstanceOf(
@@ -151,24 +151,25 @@ class AlarmTest {
 
     @Test
     void quota_counts_puts_and_grants() { // spec MT-5, MT-6, L-19
-        try (var small = new Machine(new StateMachine.Options(7, 9, 500, 2))) {
+        try (var small = new StateMachineFixture(new StateMachine.Options(7, 9, 500, 2))) {
             var state = small.state();
             assertNull(state.spaceRefusal(command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));
             assertEquals(
-                    Refusal.NO_SPACE, state.spaceRefusal(command().setPut(big).build()));
+                    EtcdError.NO_SPACE, state.spaceRefusal(command().setPut(big).build()));
             assertNull(state.spaceRefusal(
                     command().setPut(put("k", "v".repeat(242))).build()));
-            assertNull(state.spaceRefusal(Machine.grantCommand(1, 1).build()));
+            assertNull(state.spaceRefusal(StateMachineFixture.grantCommand(1, 1).build()));
             var twice = txn(op(put("k", "v")), op(get("a")), op(txn(op(put("l", "v")))));
             assertEquals(
-                    Refusal.NO_SPACE, state.spaceRefusal(command().setTxn(twice).build()));
+                    EtcdError.NO_SPACE,
+                    state.spaceRefusal(command().setTxn(twice).build()));
             var either = txn(op(put("k", "v"))).addFailure(op(put("l", "v")));
             assertNull(state.spaceRefusal(command().setTxn(either).build()));
             for (int i = 0; i < 10; i++) small.put("k", "v".repeat(100));
             assertEquals(
-                    Refusal.NO_SPACE,
-                    state.spaceRefusal(Machine.grantCommand(1, 1).build()));
+                    EtcdError.NO_SPACE,
+                    state.spaceRefusal(StateMachineFixture.grantCommand(1, 1).build()));
             assertNull(state.spaceRefusal(command().setDeleteRange(delete("k")).build()), "costs nothing");
         }
     }

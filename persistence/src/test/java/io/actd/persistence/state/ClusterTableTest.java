@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.persistence.backend.BufferedBackend;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
-import io.actd.persistence.testkit.MemoryBackend;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class ClusterTableTest {
         table.put(Member.newBuilder().setID(1).build());
         var writer = CompletableFuture.runAsync(() -> {
             for (long id = 2; id < 500; id++)
-                table.replace(id - 1, Member.newBuilder().setID(id).build(), new Seat(id, true));
+                table.replace(id - 1, Member.newBuilder().setID(id).build(), new MemberRegistration(id, true));
         });
         while (!writer.isDone()) assertEquals(1, table.all().size());
         writer.join();

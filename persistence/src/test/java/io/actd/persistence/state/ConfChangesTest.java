@@ -70,11 +70,11 @@ class ConfChangesTest {
                 .setIsLearner(true)
                 .addClientURLs("http://c:1?a=<b>&c")
                 .build();
-        assertEquals(member, MemberJson.member(MemberJson.member(member, Seat.PLAIN)));
+        assertEquals(member, MemberJson.member(MemberJson.member(member, MemberRegistration.PLAIN)));
         assertEquals(
                 "{\"id\":10608898954038455804,\"peerURLs\":[\"http://127.0.0.1:25800\"],\"isLearner\":true,"
                         + "\"name\":\"n1\",\"clientURLs\":[\"http://c:1?a=<b>&c\"]}",
-                new String(MemberJson.member(member, Seat.PLAIN), UTF_8));
+                new String(MemberJson.member(member, MemberRegistration.PLAIN), UTF_8));
     }
 
     @Test

@@ -3,16 +3,17 @@ package io.actd.persistence.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.BufferedBackend;
-import io.actd.persistence.snapshot.MemoryEngines;
-import io.actd.persistence.snapshot.StoreCopy;
-import io.actd.persistence.snapshot.StoreDirectories;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.backend.BackendClosed;
-import io.actd.raft.invariant.Invariant;
 import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.snapshot.MemoryBackendFactory;
+import io.actd.persistence.snapshot.SnapshotEncoder;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.AlarmRequest.AlarmAction;
 import io.actd.protocol.api.AlarmType;
@@ -21,8 +22,7 @@ import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
-import io.actd.persistence.testkit.MemoryBackend;
-import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,11 +38,11 @@ class InstalledStoreTest {
 
     private final Environment environment =
             new Environment(Clock.system(), new SimulatedDisk(), new SplittableRandom(1), new Failpoints());
-    private final StoreDirectories stores = new StoreDirectories(new MemoryEngines(), environment, SNAP);
+    private final StoreDirectories stores = new StoreDirectories(new MemoryBackendFactory(), environment, SNAP);
 
     /** The entries that a machine has applied, so that another machine can apply the same. */
     private static final class Fed {
-        final Machine machine = new Machine();
+        final StateMachineFixture machine = new StateMachineFixture();
         final List<Entry> log = new ArrayList<>();
         private final SplittableRandom random;
         private final RandomCommands commands;
@@ -69,7 +69,7 @@ class InstalledStoreTest {
                 alarm.setAction(random.nextInt(3) == 0 ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE);
                 feed(
                         Entry.Type.NORMAL,
-                        Machine.command().setAlarm(alarm).build().toByteArray());
+                        StateMachineFixture.command().setAlarm(alarm).build().toByteArray());
             } else {
                 long revision = machine.state().store().revision();
                 feed(Entry.Type.NORMAL, commands.next(revision).build().toByteArray());
@@ -91,15 +91,16 @@ class InstalledStoreTest {
         /** Another machine, fed the beginning of the same. */
         StateMachine behind(Environment environment, int entries) {
             var backend = new BufferedBackend(new MemoryBackend(), environment.failpoints());
-            var state = StateMachine.open(backend, environment, Machine.OPTIONS, Machine.HEADERS);
+            var state =
+                    StateMachine.open(backend, environment, StateMachineFixture.OPTIONS, StateMachineFixture.HEADERS);
             log.subList(0, entries).forEach(state::apply);
             return state;
         }
     }
 
-    private StateMachine.Loaded received(StateMachine behind, StoreCopy copy) {
-        try (var builder = stores.build(Machine.OPTIONS.clusterId(), copy.mark())) {
-            StoreCopy.Slice slice;
+    private StateMachine.Loaded received(StateMachine behind, SnapshotEncoder copy) {
+        try (var builder = stores.build(StateMachineFixture.OPTIONS.clusterId(), copy.mark())) {
+            SnapshotEncoder.Slice slice;
             do {
                 slice = copy.next();
                 builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
@@ -118,7 +119,7 @@ class InstalledStoreTest {
             leader.machine.flush();
             int mark = leader.log.size();
             var behind = leader.behind(environment, mark / 3);
-            try (var copy = StoreCopy.of(leader.machine.state(), Machine.OPTIONS.clusterId(), 200)) {
+            try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId(), 200)) {
                 leader.some(30); // goes on while it is copied
                 var loaded = received(behind, copy);
                 assertEquals(mark, loaded.mark().index());
@@ -140,8 +141,8 @@ class InstalledStoreTest {
         assertEquals(one.leases().all(), other.leases().all());
         for (var lease : one.leases().all()) {
             assertEquals(
-                    new HashSet<>(Machine.keysOf(one.leases(), lease.leaseId())),
-                    new HashSet<>(Machine.keysOf(other.leases(), lease.leaseId())));
+                    new HashSet<>(StateMachineFixture.keysOf(one.leases(), lease.leaseId())),
+                    new HashSet<>(StateMachineFixture.keysOf(other.leases(), lease.leaseId())));
         }
         long revision = one.store().revision();
         assertEquals(revision, other.store().revision());
@@ -152,14 +153,14 @@ class InstalledStoreTest {
             // A machine that carried a compaction out answers with the hash taken before it (spec FM-76).
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
             else assertEquals(one.store().compactedRevision(), at);
-            var all = KeyRange.of(Requests.bytes("a"), Requests.OPEN);
+            var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN);
             assertEquals(one.store().range(all, at, 0), other.store().range(all, at, 0));
         }
     }
 
     private static HashKVResponse hashKv(StateMachine state, long revision) {
         var request = HashKVRequest.newBuilder().setRevision(revision).build();
-        return Machine.ok(HashKVResponse.class, state.hashKv(request));
+        return StateMachineFixture.ok(HashKVResponse.class, state.hashKv(request));
     }
 
     @Test
@@ -170,11 +171,11 @@ class InstalledStoreTest {
         leader.machine.flush();
         var behind = leader.behind(environment, 20);
         var old = behind.store();
-        try (var copy = StoreCopy.of(leader.machine.state(), Machine.OPTIONS.clusterId())) {
+        try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
             behind.install(received(behind, copy)).close();
         }
         // A reader that holds the old store is told; one that asks the state machine never notices.
-        assertThrows(BackendClosed.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
+        assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
         assertEqualStates(leader.machine.state(), behind);
     }
 
@@ -184,7 +185,7 @@ class InstalledStoreTest {
         var leader = new Fed(4);
         leader.some(30);
         leader.machine.flush();
-        try (var copy = StoreCopy.of(leader.machine.state(), Machine.OPTIONS.clusterId())) {
+        try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
             leader.some(10);
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, copy);

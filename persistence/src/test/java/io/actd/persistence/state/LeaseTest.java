@@ -1,22 +1,22 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.bytes;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.everything;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.put;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.actd.protocol.Refusal;
+import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.LeaseCheckpoint;
 import io.actd.protocol.api.LeaseCheckpointRequest;
 import io.actd.protocol.api.LeaseGrantResponse;
 import io.actd.protocol.mvcc.Event;
-import io.actd.persistence.state.LeaseBook.LeaseInfo;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Test;
 
 /** Leases as applied state (spec leases.md). */
 class LeaseTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     @AfterEach
     void close() {
         machine.close();
     }
 
-    private LeaseBook leases() {
+    private LeaseView leases() {
         return machine.state().leases();
     }
 
-    private Applied checkpoint(long leaseId, long remaining) {
+    private ApplyResult checkpoint(long leaseId, long remaining) {
         return machine.apply(command()
                 .setLeaseCheckpoint(LeaseCheckpointRequest.newBuilder()
                         .addCheckpoints(
@@ -44,11 +44,11 @@ class LeaseTest {
 
     @Test
     void grant_answers_the_effective_life() { // spec L-1, L-2, L-3
-        var applied = machine.apply(Machine.grantCommand(11, 60));
-        var response = Machine.ok(LeaseGrantResponse.class, applied);
+        var applied = machine.apply(StateMachineFixture.grantCommand(11, 60));
+        var response = StateMachineFixture.ok(LeaseGrantResponse.class, applied);
         assertEquals(11, response.getID());
         assertEquals(60, response.getTTL());
-        assertEquals(Machine.HEADERS.at(1), response.getHeader());
+        assertEquals(StateMachineFixture.HEADERS.at(1), response.getHeader());
         assertEquals("", response.getError());
         assertNull(applied.events());
         assertEquals(List.of(new LeaseChange.Granted(11, 60, 0)), applied.leaseChanges());
@@ -60,18 +60,20 @@ class LeaseTest {
         assertEquals(2, machine.grant(2, -5).getTTL());
         assertEquals(2, machine.grant(3, 1).getTTL());
         assertEquals(9_000_000_000L, machine.grant(4, 9_000_000_000L).getTTL());
-        assertEquals(Refusal.LEASE_TTL_TOO_LARGE, refusal(machine.apply(Machine.grantCommand(5, 9_000_000_001L))));
+        assertEquals(
+                EtcdError.LEASE_TTL_TOO_LARGE,
+                refusal(machine.apply(StateMachineFixture.grantCommand(5, 9_000_000_001L))));
     }
 
     @Test
     void negative_ids_are_ids_and_used_ones_are_refused() { // spec L-1; faults D7
         assertEquals(-3, machine.grant(-3, 10).getID());
-        assertEquals(Refusal.LEASE_EXISTS, refusal(machine.apply(Machine.grantCommand(-3, 10))));
+        assertEquals(EtcdError.LEASE_EXISTS, refusal(machine.apply(StateMachineFixture.grantCommand(-3, 10))));
         assertEquals(
-                Refusal.LEASE_TTL_TOO_LARGE,
-                refusal(machine.apply(Machine.grantCommand(-3, Long.MAX_VALUE))),
+                EtcdError.LEASE_TTL_TOO_LARGE,
+                refusal(machine.apply(StateMachineFixture.grantCommand(-3, Long.MAX_VALUE))),
                 "too large comes first");
-        assertEquals(Refusal.LEASE_NOT_FOUND, refusal(machine.apply(Machine.grantCommand(0, 10))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(StateMachineFixture.grantCommand(0, 10))));
         machine.grant(4, 10);
         assertEquals(List.of(new LeaseInfo(-3, 10, 0, 0), new LeaseInfo(4, 10, 0, 0)), leases().all());
     }
@@ -81,7 +83,7 @@ class LeaseTest {
         machine.grant(11, 60);
         for (var key : List.of("c", "a", "b")) machine.put(put(key, "v").setLease(11));
         machine.put("d", "stays");
-        var applied = machine.apply(Machine.revokeCommand(11));
+        var applied = machine.apply(StateMachineFixture.revokeCommand(11));
         var events = applied.events();
         assertNotNull(events);
         assertEquals(6, events.revision());
@@ -98,7 +100,7 @@ class LeaseTest {
     void revoke_without_keys_has_no_revision() { // spec L-4, R-3; faults L3
         machine.grant(11, 60);
         assertEquals(1, machine.revoke(11).getHeader().getRevision());
-        assertEquals(Refusal.LEASE_NOT_FOUND, refusal(machine.apply(Machine.revokeCommand(11))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(StateMachineFixture.revokeCommand(11))));
     }
 
     @Test
@@ -109,14 +111,14 @@ class LeaseTest {
         assertEquals(11, machine.range(get("a")).getKvs(0).getLease());
         machine.put(put("a", "2").setLease(12));
         assertEquals(12, machine.range(get("a")).getKvs(0).getLease());
-        assertEquals(List.of(), Machine.keysOf(leases(), 11));
-        assertEquals(List.of(bytes("a")), Machine.keysOf(leases(), 12));
+        assertEquals(List.of(), StateMachineFixture.keysOf(leases(), 11));
+        assertEquals(List.of(bytes("a")), StateMachineFixture.keysOf(leases(), 12));
         machine.put("a", "3");
-        assertEquals(List.of(), Machine.keysOf(leases(), 12));
+        assertEquals(List.of(), StateMachineFixture.keysOf(leases(), 12));
         assertEquals(0, machine.range(get("a")).getKvs(0).getLease());
         machine.put(put("a", "4").setLease(12));
         machine.delete(delete("a"));
-        assertEquals(List.of(), Machine.keysOf(leases(), 12));
+        assertEquals(List.of(), StateMachineFixture.keysOf(leases(), 12));
         assertNotNull(leases().find(12), "the lease stays");
     }
 
@@ -155,8 +157,8 @@ class LeaseTest {
         machine.put("c", "2");
         machine.reopen();
         assertEquals(List.of(new LeaseInfo(-12, 70, 0, 0), new LeaseInfo(11, 60, 0, 0)), leases().all());
-        assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(Machine.keysOf(leases(), 11)));
-        assertEquals(List.of(), Machine.keysOf(leases(), -12));
-        assertEquals(List.of(), Machine.keysOf(leases(), 404));
+        assertEquals(Set.of(bytes("a"), bytes("b")), Set.copyOf(StateMachineFixture.keysOf(leases(), 11)));
+        assertEquals(List.of(), StateMachineFixture.keysOf(leases(), -12));
+        assertEquals(List.of(), StateMachineFixture.keysOf(leases(), 404));
     }
 }

@@ -1,19 +1,19 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.bytes;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.everything;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.put;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Revisions, puts and deletes (spec store.md). */
 class PutAndDeleteTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     @AfterEach
     void close() {
@@ -38,7 +38,7 @@ class PutAndDeleteTest {
     void first_change_is_revision_2() { // spec R-1, H-1, H-2
         assertEquals(1, machine.range(get("a")).getHeader().getRevision());
         var header = machine.put("a", "1").getHeader();
-        assertEquals(Machine.HEADERS.at(2), header);
+        assertEquals(StateMachineFixture.HEADERS.at(2), header);
     }
 
     @Test
@@ -74,7 +74,7 @@ class PutAndDeleteTest {
     @Test
     void ignore_value_keeps_the_value() { // spec P-5
         var keep = put("a", "").setIgnoreValue(true);
-        assertEquals(Refusal.KEY_NOT_FOUND, refusal(machine.apply(command().setPut(keep))));
+        assertEquals(EtcdError.KEY_NOT_FOUND, refusal(machine.apply(command().setPut(keep))));
         assertEquals(1, machine.state().store().revision(), "O-4: a refused put has no revision");
         machine.put("a", "1");
         machine.put(keep);
@@ -91,13 +91,14 @@ class PutAndDeleteTest {
         assertEquals(11, pair("a").getLease());
         machine.put(put("a", "").setIgnoreLease(true).setIgnoreValue(true));
         assertEquals("2", pair("a").getValue().toStringUtf8());
-        assertEquals(List.of(bytes("a")), Machine.keysOf(machine.state().leases(), 11));
+        assertEquals(
+                List.of(bytes("a")), StateMachineFixture.keysOf(machine.state().leases(), 11));
     }
 
     @Test
     void lease_is_checked_before_the_key() { // spec P-2, P-7
         var put = put("a", "").setLease(404).setIgnoreValue(true);
-        assertEquals(Refusal.LEASE_NOT_FOUND, refusal(machine.apply(command().setPut(put))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(command().setPut(put))));
     }
 
     @Test
@@ -116,7 +117,7 @@ class PutAndDeleteTest {
         machine.put("c", "3");
         var pairs = machine.range(everything()).getKvsList();
         var applied = machine.apply(command().setDeleteRange(delete("a", "c").setPrevKv(true)));
-        var response = Machine.ok(DeleteRangeResponse.class, applied);
+        var response = StateMachineFixture.ok(DeleteRangeResponse.class, applied);
         assertEquals(2, response.getDeleted());
         assertEquals(5, response.getHeader().getRevision());
         assertEquals(pairs.subList(0, 2), response.getPrevKvsList());
@@ -132,8 +133,8 @@ class PutAndDeleteTest {
     @Test
     void delete_has_no_limit() { // spec D-5
         for (int i = 0; i < 20_000; i++) machine.put("k" + i, "v");
-        var response =
-                Machine.ok(DeleteRangeResponse.class, machine.apply(command().setDeleteRange(delete("k", "l"))));
+        var response = StateMachineFixture.ok(
+                DeleteRangeResponse.class, machine.apply(command().setDeleteRange(delete("k", "l"))));
         assertEquals(20_000, response.getDeleted());
         assertEquals(0, machine.range(everything()).getCount());
     }
@@ -143,7 +144,7 @@ class PutAndDeleteTest {
         machine.put("a", "1");
         var applied = machine.apply(command().setDeleteRange(delete("b").setPrevKv(true)));
         assertNull(applied.events());
-        var response = Machine.ok(DeleteRangeResponse.class, applied);
+        var response = StateMachineFixture.ok(DeleteRangeResponse.class, applied);
         assertEquals(0, response.getDeleted());
         assertEquals(2, response.getHeader().getRevision());
         assertEquals(0, machine.delete(delete("z", "a")).getDeleted(), "K-3: reversed range");
@@ -154,8 +155,10 @@ class PutAndDeleteTest {
         machine.put("a", "1");
         machine.put("b", "2");
         machine.put("c", "3");
-        assertEquals(2, machine.delete(delete("b").setRangeEnd(Requests.OPEN)).getDeleted());
-        assertEquals(1, machine.delete(delete("\0").setRangeEnd(Requests.OPEN)).getDeleted());
+        assertEquals(
+                2, machine.delete(delete("b").setRangeEnd(TestRequests.OPEN)).getDeleted());
+        assertEquals(
+                1, machine.delete(delete("\0").setRangeEnd(TestRequests.OPEN)).getDeleted());
     }
 
     @Test

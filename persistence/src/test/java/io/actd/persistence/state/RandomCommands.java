@@ -1,6 +1,6 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Requests.bytes;
+import static io.actd.persistence.state.TestRequests.bytes;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.CompactionRequest;
@@ -42,8 +42,8 @@ final class RandomCommands {
         if (dice < 84) {
             return command.setCompaction(CompactionRequest.newBuilder().setRevision(around(revision)));
         }
-        if (dice < 93) return Machine.grantCommand(1 + below(LEASES), below(5));
-        return Machine.revokeCommand(1 + below(LEASES));
+        if (dice < 93) return StateMachineFixture.grantCommand(1 + below(LEASES), below(5));
+        return StateMachineFixture.revokeCommand(1 + below(LEASES));
     }
 
     RangeRequest range(long revision) {
@@ -125,7 +125,7 @@ final class RandomCommands {
     }
 
     private ByteString end() {
-        return chance(25) ? Requests.OPEN : key();
+        return chance(25) ? TestRequests.OPEN : key();
     }
 
     private ByteString value() {

@@ -1,18 +1,18 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.bytes;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.everything;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.put;
-import static io.actd.persistence.state.Requests.range;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.CompactionResponse;
 import io.actd.protocol.api.RangeRequest;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads (spec store.md). */
 class RangeTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     /** Revisions 2 to 6; c has version 2, and values run against keys. */
     @BeforeEach
@@ -58,7 +58,7 @@ class RangeTest {
     void default_order_is_by_key() { // spec RG-11, §4
         assertEquals(List.of("a", "b", "c", "d"), keys(everything()));
         assertEquals(List.of("b", "c"), keys(range("b", "d")));
-        assertEquals(List.of("c", "d"), keys(get("c").setRangeEnd(Requests.OPEN)));
+        assertEquals(List.of("c", "d"), keys(get("c").setRangeEnd(TestRequests.OPEN)));
         assertEquals(List.of("b"), keys(get("b")));
     }
 
@@ -137,7 +137,7 @@ class RangeTest {
         assertEquals(7, past.getHeader().getRevision(), "the store's revision, not the one asked for");
         assertEquals(List.of("b", "c", "d"), keys(everything().setRevision(-5)));
         assertEquals(
-                Refusal.FUTURE_REVISION,
+                EtcdError.FUTURE_REVISION,
                 refusal(machine.state().range(everything().setRevision(8).build())));
     }
 
@@ -145,7 +145,7 @@ class RangeTest {
     void reads_below_the_compacted_revision_are_refused() { // spec RG-4, C-2, C-4
         machine.compact(5);
         assertEquals(
-                Refusal.COMPACTED,
+                EtcdError.COMPACTED,
                 refusal(machine.state().range(everything().setRevision(4).build())));
         assertEquals(List.of("a", "b", "c"), keys(everything().setRevision(5)));
         assertEquals(List.of("a", "b", "c", "d"), keys(everything().setRevision(-1)));
@@ -153,33 +153,37 @@ class RangeTest {
 
     @Test
     void compaction_is_bounded_by_both_revisions() { // spec C-1, C-5
-        assertEquals(Refusal.FUTURE_REVISION, refusal(compact(7)));
-        assertEquals(Refusal.COMPACTED, refusal(compact(-1)));
+        assertEquals(EtcdError.FUTURE_REVISION, refusal(compact(7)));
+        assertEquals(EtcdError.COMPACTED, refusal(compact(-1)));
         var applied = compact(0);
         assertTrue(applied.compacted(), "0 is accepted once");
-        assertEquals(Refusal.COMPACTED, refusal(compact(0)));
+        assertEquals(EtcdError.COMPACTED, refusal(compact(0)));
         var full = compact(6);
-        assertEquals(6, Machine.ok(CompactionResponse.class, full).getHeader().getRevision());
+        assertEquals(
+                6,
+                StateMachineFixture.ok(CompactionResponse.class, full)
+                        .getHeader()
+                        .getRevision());
         assertFalse(refused(6).compacted());
         assertEquals(bytes("1"), machine.range(get("c")).getKvs(0).getValue());
         assertEquals(6, machine.state().store().revision());
     }
 
-    private Applied refused(long revision) {
+    private ApplyResult refused(long revision) {
         var applied = compact(revision);
-        assertEquals(Refusal.COMPACTED, refusal(applied));
+        assertEquals(EtcdError.COMPACTED, refusal(applied));
         return applied;
     }
 
-    private Applied compact(long revision) {
-        return machine.apply(
-                Machine.command().setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
+    private ApplyResult compact(long revision) {
+        return machine.apply(StateMachineFixture.command()
+                .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
     }
 
     @Test
     void range_through_the_log_has_no_effect() { // spec FM-38
-        var applied = machine.apply(Machine.command().setRange(get("a")));
-        assertEquals(List.of(), keys(Machine.ok(RangeResponse.class, applied)));
+        var applied = machine.apply(StateMachineFixture.command().setRange(get("a")));
+        assertEquals(List.of(), keys(StateMachineFixture.ok(RangeResponse.class, applied)));
         assertEquals(6, machine.put(put("a", "4")).getHeader().getRevision() - 1);
     }
 }

@@ -1,18 +1,18 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Requests.absent;
-import static io.actd.persistence.state.Requests.bytes;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.op;
-import static io.actd.persistence.state.Requests.put;
-import static io.actd.persistence.state.Requests.txn;
+import static io.actd.persistence.state.TestRequests.absent;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.AlarmRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
@@ -21,35 +21,36 @@ import org.junit.jupiter.api.Test;
 
 /** Requests that are refused before they are proposed. */
 class RequestChecksTest {
-    private static @Nullable Refusal check(TxnRequest.Builder txn) {
+    private static @Nullable EtcdError check(TxnRequest.Builder txn) {
         return RequestChecks.check(txn.build(), 128);
     }
 
     @Test
     void empty_key_is_refused() { // spec K-4, P-1
-        assertEquals(Refusal.KEY_NOT_PROVIDED, RequestChecks.check(get("").build()));
-        assertEquals(Refusal.KEY_NOT_PROVIDED, RequestChecks.check(put("", "v").build()));
-        assertEquals(Refusal.KEY_NOT_PROVIDED, RequestChecks.check(delete("").build()));
+        assertEquals(EtcdError.KEY_NOT_PROVIDED, RequestChecks.check(get("").build()));
+        assertEquals(
+                EtcdError.KEY_NOT_PROVIDED, RequestChecks.check(put("", "v").build()));
+        assertEquals(EtcdError.KEY_NOT_PROVIDED, RequestChecks.check(delete("").build()));
         assertNull(RequestChecks.check(put("k", "").build()));
     }
 
     @Test
     void undefined_sort_numbers_are_refused() { // spec RG-14
         assertEquals(
-                Refusal.INVALID_SORT_OPTION,
+                EtcdError.INVALID_SORT_OPTION,
                 RequestChecks.check(get("k").setSortOrderValue(3).build()));
         assertEquals(
-                Refusal.INVALID_SORT_OPTION,
+                EtcdError.INVALID_SORT_OPTION,
                 RequestChecks.check(get("k").setSortTargetValue(5).build()));
     }
 
     @Test
     void ignored_parts_must_not_be_given() { // spec P-5, P-6
         assertEquals(
-                Refusal.VALUE_PROVIDED,
+                EtcdError.VALUE_PROVIDED,
                 RequestChecks.check(put("k", "v").setIgnoreValue(true).build()));
         assertEquals(
-                Refusal.LEASE_PROVIDED,
+                EtcdError.LEASE_PROVIDED,
                 RequestChecks.check(
                         put("k", "v").setIgnoreLease(true).setLease(1).build()));
         assertNull(RequestChecks.check(
@@ -59,7 +60,7 @@ class RequestChecksTest {
     @Test
     void undefined_alarm_action_is_refused() { // spec MT-4, §21 3
         assertEquals(
-                Refusal.INVALID_ALARM_ACTION,
+                EtcdError.INVALID_ALARM_ACTION,
                 RequestChecks.check(AlarmRequest.newBuilder().setActionValue(9).build()));
         assertNull(RequestChecks.check(AlarmRequest.getDefaultInstance()));
     }
@@ -72,26 +73,26 @@ class RequestChecksTest {
                 .addSuccess(op(put("b", "")))
                 .addSuccess(op(put("b", "")))
                 .addFailure(op(put("c", "").setIgnoreLease(true).setLease(5)));
-        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(broken.build(), 2));
-        assertEquals(Refusal.KEY_NOT_PROVIDED, check(broken));
+        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(broken.build(), 2));
+        assertEquals(EtcdError.KEY_NOT_PROVIDED, check(broken));
         broken.clearCompare();
-        assertEquals(Refusal.VALUE_PROVIDED, check(broken));
+        assertEquals(EtcdError.VALUE_PROVIDED, check(broken));
         broken.setSuccess(0, op(put("a", "")));
-        assertEquals(Refusal.LEASE_PROVIDED, check(broken), "ops of failure before duplicates of success");
+        assertEquals(EtcdError.LEASE_PROVIDED, check(broken), "ops of failure before duplicates of success");
         broken.clearFailure();
-        assertEquals(Refusal.DUPLICATE_KEY, check(broken));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(broken));
     }
 
     @Test
     void limit_counts_the_longest_list_and_shrinks_inside() { // spec TX-2
         var two = txn(op(get("a")), op(get("b")));
         assertNull(RequestChecks.check(two.build(), 2));
-        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(two.build(), 1));
+        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(two.build(), 1));
         var nested = txn(op(two));
         assertNull(RequestChecks.check(nested.build(), 3));
-        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(nested.build(), 2));
+        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(nested.build(), 2));
         var compares = TxnRequest.newBuilder().addCompare(absent("a")).addCompare(absent("a"));
-        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(compares.build(), 1));
+        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(compares.build(), 1));
     }
 
     @Test
@@ -99,27 +100,27 @@ class RequestChecksTest {
         var deep = txn(op(get("a")));
         for (int i = 0; i < 127; i++) deep = txn(op(deep));
         assertNull(check(deep));
-        assertEquals(Refusal.TOO_MANY_OPS, check(txn(op(deep))));
+        assertEquals(EtcdError.TOO_MANY_OPS, check(txn(op(deep))));
     }
 
     @Test
     void op_without_member_is_key_not_found() { // spec TX-3
-        assertEquals(Refusal.KEY_NOT_FOUND, check(txn(RequestOp.getDefaultInstance())));
+        assertEquals(EtcdError.KEY_NOT_FOUND, check(txn(RequestOp.getDefaultInstance())));
     }
 
     @Test
     void two_puts_of_a_key_are_refused() { // spec TX-4 a
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(put("a", "1")), op(put("a", "2")))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("a", "1")), op(put("a", "2")))));
         assertEquals(
-                Refusal.DUPLICATE_KEY,
+                EtcdError.DUPLICATE_KEY,
                 check(TxnRequest.newBuilder().addFailure(op(put("a", "1"))).addFailure(op(put("a", "2")))));
         assertNull(check(txn(op(put("a", "1"))).addFailure(op(put("a", "2")))), "branches exclude each other");
     }
 
     @Test
     void put_of_a_deleted_key_is_refused_in_any_order() { // spec TX-4 b
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(delete("a", "c")))));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(delete("b")), op(put("b", "1")))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(delete("a", "c")))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(delete("b")), op(put("b", "1")))));
         assertNull(check(txn(op(delete("a", "b")), op(put("b", "1")))), "the end is exclusive");
     }
 
@@ -132,24 +133,24 @@ class RequestChecksTest {
     void branches_of_a_nested_txn_exclude_each_other() { // spec TX-4 d
         var either = txn(op(put("a", "1"))).addFailure(op(put("a", "2")));
         assertNull(check(txn(op(either))));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(either), op(put("a", "3")))));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(either), op(either))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(either), op(put("a", "3")))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(either), op(either))));
         var inside = txn(op(put("a", "1")), op(put("a", "2")));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(inside))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(inside))));
     }
 
     @Test
     void nested_deletes_count_for_own_puts_and_later_nested_ones() { // spec TX-4 e
         var deleting = TxnRequest.newBuilder().addFailure(op(delete("a", "c")));
         var putting = txn(op(put("b", "1")));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(deleting))));
-        assertEquals(Refusal.DUPLICATE_KEY, check(txn(op(deleting), op(putting))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(deleting))));
+        assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(deleting), op(putting))));
     }
 
     @Test
     void what_etcd_overlooks_is_let_through() { // spec TX-5
         assertNull(check(txn(op(txn(op(put("b", "1")))), op(txn(op(delete("a", "c")))))));
-        assertNull(check(txn(op(put("b", "1")), op(delete("a").setRangeEnd(Requests.OPEN)))));
+        assertNull(check(txn(op(put("b", "1")), op(delete("a").setRangeEnd(TestRequests.OPEN)))));
     }
 
     @Test

@@ -1,16 +1,16 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Requests.everything;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.op;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.op;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.environment.Memory;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.RequestException;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.RangeRequest;
@@ -26,7 +26,7 @@ class ResponseReaderTest {
 
     private static Outcome inParts(Supplier<ResponseReader> open, long partBytes) {
         try {
-            return Outcome.ok(Machine.inParts(open.get(), partBytes));
+            return Outcome.ok(StateMachineFixture.inParts(open.get(), partBytes));
         } catch (RequestException e) {
             return Outcome.refused(e.refusal());
         }
@@ -42,8 +42,8 @@ class ResponseReaderTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void anyRange_partsEqualTheWholeResponse(long seed) {
         var commands = new RandomCommands(seed);
-        var memory = Memory.unlimited();
-        try (var machine = new Machine()) {
+        var memory = MemoryBudgets.unlimited();
+        try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 400; i++) {
                 machine.apply(commands.next(machine.state().store().revision()));
                 if (i % 50 == 49) machine.removeCompacted();
@@ -61,15 +61,15 @@ class ResponseReaderTest {
 
     @Test
     void sortedRange_holdsNoMoreThanItsMemory() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 5_000; i++) machine.put("k%04d".formatted(i), "v" + (i * 7) % 5_000);
             var state = machine.state();
             var byValue = everything()
                     .setSortTarget(RangeRequest.SortTarget.VALUE)
                     .setSortOrder(RangeRequest.SortOrder.DESCEND);
-            var tight = Memory.ofHeap(5_000_000).of(Memory.Holder.REPLIES);
+            var tight = MemoryBudgets.ofHeap(5_000_000).of(MemoryBudgets.Budget.REPLIES);
             assertEquals(
-                    Outcome.refused(Refusal.TOO_MANY_REQUESTS),
+                    Outcome.refused(EtcdError.TOO_MANY_REQUESTS),
                     inParts(() -> state.openRange(byValue.build(), tight), 100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
             assertEquals(state.range(some), inParts(() -> state.openRange(some, tight), 100));
@@ -79,12 +79,12 @@ class ResponseReaderTest {
 
     @Test
     void largeValues_countInTheMemoryOfTheReader() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
-            var memory = Memory.ofHeap(20_000_000).of(Memory.Holder.REPLIES);
+            var memory = MemoryBudgets.ofHeap(20_000_000).of(MemoryBudgets.Budget.REPLIES);
             try (var reader = machine.state().openRange(everything().build(), memory)) {
                 assertEquals(
-                        Refusal.TOO_MANY_REQUESTS,
+                        EtcdError.TOO_MANY_REQUESTS,
                         assertThrows(RequestException.class, reader::prepare).refusal());
             }
         }
@@ -92,7 +92,7 @@ class ResponseReaderTest {
 
     @Test
     void singleKeysOfATxn_addUpToALongRead() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             machine.put("k", LARGE);
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k"))).addSuccess(op(get("k")));
             assertFalse(machine.state().isLong(txn.build()));
@@ -105,19 +105,20 @@ class ResponseReaderTest {
 
     @Test
     void txnThatHasBecomeLong_isNotReadWhole() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < 128; i++) txn.addSuccess(op(get("k")));
             assertFalse(machine.state().isLong(txn.build()));
             machine.put("k", LARGE);
             assertEquals(
-                    Outcome.refused(Refusal.TOO_MANY_REQUESTS), machine.state().readOnlyTxn(txn.build()));
+                    Outcome.refused(EtcdError.TOO_MANY_REQUESTS),
+                    machine.state().readOnlyTxn(txn.build()));
         }
     }
 
     @Test
     void rangeAtAnOldRevision_isLongByWhatItReadsThere() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE);
             machine.delete(deleteAll());
             assertFalse(machine.state().isLong(everything().build()));
@@ -128,7 +129,7 @@ class ResponseReaderTest {
     /** The transaction of a lock counts the whole queue. */
     @Test
     void oneLargeKeyAndACount_isSmall_butTheirRangeIsNot() {
-        try (var machine = new Machine()) {
+        try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));
             assertFalse(machine.state()
@@ -148,6 +149,6 @@ class ResponseReaderTest {
             txn = TxnRequest.newBuilder();
             for (int i = 0; i < 30; i++) txn.addSuccess(inner);
         }
-        assertEquals(Refusal.TOO_MANY_OPS, RequestChecks.check(txn.build(), 128));
+        assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(txn.build(), 128));
     }
 }

@@ -1,18 +1,17 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.op;
-import static io.actd.persistence.state.Requests.put;
-import static io.actd.persistence.state.Requests.txn;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.actd.raft.invariant.Invariant;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.HashKVRequest;
 import io.actd.protocol.api.HashKVResponse;
 import io.actd.protocol.api.HashResponse;
@@ -20,6 +19,7 @@ import io.actd.protocol.api.InternalRaftRequest;
 import io.actd.protocol.api.Member;
 import io.actd.raft.Entry;
 import io.actd.raft.Payload;
+import io.actd.raft.invariant.Invariant;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The state machine as a whole: order, restarts, and any mix of commands against the naive store. */
 class StateMachineTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     @AfterEach
     void close() {
@@ -36,12 +36,13 @@ class StateMachineTest {
     }
 
     private int hashKv() {
-        return Machine.ok(HashKVResponse.class, machine.state().hashKv(HashKVRequest.getDefaultInstance()))
+        return StateMachineFixture.ok(HashKVResponse.class, machine.state().hashKv(HashKVRequest.getDefaultInstance()))
                 .getHash();
     }
 
     private int hash() {
-        return Machine.ok(HashResponse.class, machine.state().hash()).getHash();
+        return StateMachineFixture.ok(HashResponse.class, machine.state().hash())
+                .getHash();
     }
 
     // A member that stops closes its store before the last caller is gone (simulation of three members, seed 159).
@@ -49,11 +50,11 @@ class StateMachineTest {
     void closed_readsAreRefused() {
         machine.apply(command().setPut(put("k", "v")));
         machine.state().close();
-        assertEquals(Refusal.STOPPED, refusal(machine.state().range(get("k").build())));
+        assertEquals(EtcdError.STOPPED, refusal(machine.state().range(get("k").build())));
         assertEquals(
-                Refusal.STOPPED,
+                EtcdError.STOPPED,
                 refusal(machine.state().readOnlyTxn(txn(op(get("k"))).build())));
-        assertEquals(Refusal.STOPPED, refusal(machine.state().hash()));
+        assertEquals(EtcdError.STOPPED, refusal(machine.state().hash()));
     }
 
     @Test
@@ -112,7 +113,7 @@ class StateMachineTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void any_commands_answer_as_the_naive_store_does(long seed) { // spec store.md, leases.md
-        var model = new NaiveStore();
+        var model = new ReferenceStore();
         var commands = new RandomCommands(seed);
         for (int step = 0; step < 1500; step++) {
             var command = commands.next(model.revision());
@@ -142,12 +143,12 @@ class StateMachineTest {
         sameLeases(model);
     }
 
-    private void sameLeases(NaiveStore model) {
+    private void sameLeases(ReferenceStore model) {
         var book = machine.state().leases();
         assertEquals(model.leases().size(), book.all().size());
         model.leases().forEach((id, ttl) -> {
-            assertEquals(new LeaseBook.LeaseInfo(id, ttl, 0, 0), book.find(id));
-            assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(Machine.keysOf(book, id)), "lease " + id);
+            assertEquals(new LeaseView.LeaseInfo(id, ttl, 0, 0), book.find(id));
+            assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(StateMachineFixture.keysOf(book, id)), "lease " + id);
         });
     }
 

@@ -1,25 +1,25 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.refusal;
-import static io.actd.persistence.state.Requests.absent;
-import static io.actd.persistence.state.Requests.bytes;
-import static io.actd.persistence.state.Requests.compare;
-import static io.actd.persistence.state.Requests.delete;
-import static io.actd.persistence.state.Requests.everything;
-import static io.actd.persistence.state.Requests.get;
-import static io.actd.persistence.state.Requests.op;
-import static io.actd.persistence.state.Requests.put;
-import static io.actd.persistence.state.Requests.txn;
-import static io.actd.persistence.state.Requests.valueIs;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.TestRequests.absent;
+import static io.actd.persistence.state.TestRequests.bytes;
+import static io.actd.persistence.state.TestRequests.compare;
+import static io.actd.persistence.state.TestRequests.delete;
+import static io.actd.persistence.state.TestRequests.everything;
+import static io.actd.persistence.state.TestRequests.get;
+import static io.actd.persistence.state.TestRequests.op;
+import static io.actd.persistence.state.TestRequests.put;
+import static io.actd.persistence.state.TestRequests.txn;
+import static io.actd.persistence.state.TestRequests.valueIs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.Outcome;
-import io.actd.protocol.Refusal;
 import io.actd.protocol.api.Compare.CompareResult;
 import io.actd.protocol.api.Compare.CompareTarget;
 import io.actd.protocol.api.HashKVRequest;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** How txns run (spec TX-6 to TX-12, TX-17). */
 class TxnTest {
-    private final Machine machine = new Machine();
+    private final StateMachineFixture machine = new StateMachineFixture();
 
     @AfterEach
     void close() {
@@ -43,7 +43,7 @@ class TxnTest {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void unchangedAfterRefusal(Refusal expected, TxnRequest.Builder txn) {
+    private void unchangedAfterRefusal(EtcdError expected, TxnRequest.Builder txn) {
         long revision = machine.state().store().revision();
         var pairs = machine.range(everything()).getKvsList();
         var applied = machine.apply(command().setTxn(txn));
@@ -74,7 +74,7 @@ class TxnTest {
         machine.apply(command().setTxn(txn(op(put("b", "1")), op(delete("a")), op(delete("nothing")))));
         machine.txn(TxnRequest.newBuilder().addCompare(absent("a")).addSuccess(op(get("b"))));
         machine.range(everything());
-        unchangedAfterRefusal(Refusal.LEASE_NOT_FOUND, txn(op(put("c", "1").setLease(77))));
+        unchangedAfterRefusal(EtcdError.LEASE_NOT_FOUND, txn(op(put("c", "1").setLease(77))));
         var counted = machine.state().store().operations();
         assertEquals(2, counted.puts());
         assertEquals(5, counted.putBytes());
@@ -90,7 +90,9 @@ class TxnTest {
         assertNotNull(events);
         assertEquals(2, events.revision());
         assertEquals(2, events.events().size());
-        assertEquals(2, Machine.ok(TxnResponse.class, applied).getHeader().getRevision());
+        assertEquals(
+                2,
+                StateMachineFixture.ok(TxnResponse.class, applied).getHeader().getRevision());
     }
 
     @Test
@@ -112,7 +114,7 @@ class TxnTest {
         assertTrue(ops.get(5).getResponseTxn().hasHeader());
         assertEquals(
                 ResponseHeader.getDefaultInstance(), ops.get(5).getResponseTxn().getHeader());
-        assertEquals(Machine.HEADERS.at(3), response.getHeader());
+        assertEquals(StateMachineFixture.HEADERS.at(3), response.getHeader());
     }
 
     @Test
@@ -120,7 +122,9 @@ class TxnTest {
         machine.put("a", "0");
         var applied = machine.apply(command().setTxn(txn(op(delete("zz")), op(get("a")))));
         assertNull(applied.events());
-        assertEquals(2, Machine.ok(TxnResponse.class, applied).getHeader().getRevision());
+        assertEquals(
+                2,
+                StateMachineFixture.ok(TxnResponse.class, applied).getHeader().getRevision());
     }
 
     @Test
@@ -174,31 +178,32 @@ class TxnTest {
     @Test
     void failing_op_fails_the_whole_txn() { // spec TX-8; faults D5
         machine.put("a", "0");
-        unchangedAfterRefusal(Refusal.FUTURE_REVISION, txn(op(put("b", "1")), op(get("a").setRevision(3))));
+        unchangedAfterRefusal(EtcdError.FUTURE_REVISION, txn(op(put("b", "1")), op(get("a").setRevision(3))));
         unchangedAfterRefusal(
-                Refusal.LEASE_NOT_FOUND, txn(op(put("b", "1")), op(put("c", "1").setLease(404))));
+                EtcdError.LEASE_NOT_FOUND,
+                txn(op(put("b", "1")), op(put("c", "1").setLease(404))));
         unchangedAfterRefusal(
-                Refusal.KEY_NOT_FOUND,
+                EtcdError.KEY_NOT_FOUND,
                 txn(op(put("b", "1")), op(txn(op(put("c", "").setIgnoreValue(true))))));
-        unchangedAfterRefusal(Refusal.KEY_NOT_FOUND, txn(op(put("c", "1").setIgnoreLease(true))));
+        unchangedAfterRefusal(EtcdError.KEY_NOT_FOUND, txn(op(put("c", "1").setIgnoreLease(true))));
         // As in a put alone, the lease is looked at first (seen with etcd 3.7.1).
         unchangedAfterRefusal(
-                Refusal.LEASE_NOT_FOUND,
+                EtcdError.LEASE_NOT_FOUND,
                 txn(op(put("c", "").setIgnoreValue(true).setLease(404))));
         // The first operation that can not be done says why (seen with etcd 3.7.1).
         unchangedAfterRefusal(
-                Refusal.FUTURE_REVISION,
+                EtcdError.FUTURE_REVISION,
                 txn(op(get("a").setRevision(9)), op(put("c", "1").setLease(404))));
         machine.compact(2);
         machine.put("a", "1");
         machine.compact(3);
-        unchangedAfterRefusal(Refusal.COMPACTED, txn(op(put("b", "1")), op(get("a").setRevision(2))));
+        unchangedAfterRefusal(EtcdError.COMPACTED, txn(op(put("b", "1")), op(get("a").setRevision(2))));
     }
 
     /** Members remove compacted rows at moments of their own; what a txn finds at a revision must not depend on that. */
     @Test
     void ranges_at_a_revision_do_not_depend_on_what_is_removed_yet() { // spec TX-9, C-2; faults D6
-        try (var slow = new Machine()) {
+        try (var slow = new StateMachineFixture()) {
             for (var each : List.of(machine, slow)) {
                 each.put("a", "1");
                 each.put("a", "2");
@@ -212,7 +217,7 @@ class TxnTest {
                 assertEquals(answer, slow.apply(txn).outcome(), "revision " + revision);
                 assertNotNull(answer);
                 boolean compacted = revision < 3;
-                assertEquals(compacted, answer.equals(Outcome.refused(Refusal.COMPACTED)), "revision " + revision);
+                assertEquals(compacted, answer.equals(Outcome.refused(EtcdError.COMPACTED)), "revision " + revision);
             }
             assertEquals(
                     machine.state().hashKv(HashKVRequest.getDefaultInstance()),
@@ -236,7 +241,7 @@ class TxnTest {
         assertEquals(
                 1, machine.txn(atMinusOne).getResponses(0).getResponseRange().getCount());
         machine.compact(2);
-        unchangedAfterRefusal(Refusal.COMPACTED, atMinusOne);
+        unchangedAfterRefusal(EtcdError.COMPACTED, atMinusOne);
     }
 
     @Test
@@ -251,7 +256,7 @@ class TxnTest {
                         .getDeleted());
         assertEquals(0, machine.range(get("b")).getCount());
         machine.put("b", "2");
-        machine.txn(txn(op(put("b", "3")), op(delete("a").setRangeEnd(Requests.OPEN))));
+        machine.txn(txn(op(put("b", "3")), op(delete("a").setRangeEnd(TestRequests.OPEN))));
         assertEquals(0, machine.range(everything()).getCount());
     }
 
@@ -259,7 +264,7 @@ class TxnTest {
     void delete_then_put_begins_a_new_incarnation() { // spec R-6, TX-5
         machine.put("b", "1");
         machine.put("b", "2");
-        machine.txn(txn(op(delete("a").setRangeEnd(Requests.OPEN)), op(put("b", "3"))));
+        machine.txn(txn(op(delete("a").setRangeEnd(TestRequests.OPEN)), op(put("b", "3"))));
         var pair = machine.range(get("b")).getKvs(0);
         assertEquals(4, pair.getCreateRevision());
         assertEquals(1, pair.getVersion());
@@ -268,11 +273,11 @@ class TxnTest {
     @Test
     void keeping_what_the_same_txn_deletes_is_refused() { // spec TX-5
         machine.put("b", "1");
-        var deleteAll = op(delete("a").setRangeEnd(Requests.OPEN));
+        var deleteAll = op(delete("a").setRangeEnd(TestRequests.OPEN));
         unchangedAfterRefusal(
-                Refusal.KEY_NOT_FOUND, txn(deleteAll, op(put("b", "").setIgnoreValue(true))));
+                EtcdError.KEY_NOT_FOUND, txn(deleteAll, op(put("b", "").setIgnoreValue(true))));
         unchangedAfterRefusal(
-                Refusal.KEY_NOT_FOUND, txn(deleteAll, op(txn(op(put("b", "2").setIgnoreLease(true))))));
+                EtcdError.KEY_NOT_FOUND, txn(deleteAll, op(txn(op(put("b", "2").setIgnoreLease(true))))));
         machine.txn(txn(op(put("b", "").setIgnoreValue(true)), deleteAll));
         assertEquals(0, machine.range(get("b")).getCount());
     }
@@ -281,9 +286,9 @@ class TxnTest {
     void leases_follow_the_ops() { // spec P-3, D-4, L-9
         machine.grant(11, 60);
         machine.txn(txn(op(put("a", "1").setLease(11)), op(put("b", "1").setLease(11))));
-        assertEquals(2, Machine.keysOf(machine.state().leases(), 11).size());
+        assertEquals(2, StateMachineFixture.keysOf(machine.state().leases(), 11).size());
         machine.txn(txn(op(put("a", "2")), op(delete("b"))));
-        assertEquals(List.of(), Machine.keysOf(machine.state().leases(), 11));
+        assertEquals(List.of(), StateMachineFixture.keysOf(machine.state().leases(), 11));
     }
 
     @Test
@@ -295,9 +300,9 @@ class TxnTest {
                         compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setVersion(2))
                 .addSuccess(op(get("a").setRevision(2)))
                 .addSuccess(op(get("a")));
-        var response = Machine.ok(TxnResponse.class, machine.state().readOnlyTxn(read.build()));
+        var response = StateMachineFixture.ok(TxnResponse.class, machine.state().readOnlyTxn(read.build()));
         assertTrue(response.getSucceeded());
-        assertEquals(Machine.HEADERS.at(3), response.getHeader());
+        assertEquals(StateMachineFixture.HEADERS.at(3), response.getHeader());
         assertEquals(
                 onlyRevision(3), response.getResponses(0).getResponseRange().getHeader());
         assertEquals(
@@ -307,12 +312,12 @@ class TxnTest {
                 bytes("2"),
                 response.getResponses(1).getResponseRange().getKvs(0).getValue());
         assertEquals(
-                Refusal.FUTURE_REVISION,
+                EtcdError.FUTURE_REVISION,
                 refusal(machine.state()
                         .readOnlyTxn(txn(op(get("a").setRevision(4))).build())));
         machine.compact(3);
         assertEquals(
-                Refusal.COMPACTED,
+                EtcdError.COMPACTED,
                 refusal(machine.state()
                         .readOnlyTxn(txn(op(get("a").setRevision(2))).build())));
     }

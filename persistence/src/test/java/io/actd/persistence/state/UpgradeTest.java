@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.Machine.command;
-import static io.actd.persistence.state.Machine.grantCommand;
+import static io.actd.persistence.state.StateMachineFixture.command;
+import static io.actd.persistence.state.StateMachineFixture.grantCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -29,20 +29,21 @@ class UpgradeTest {
             .addField(1999, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
             .build();
 
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<StateMachineFixture> machines = new ArrayList<>();
 
     @AfterEach
     void close() {
-        machines.forEach(Machine::close);
+        machines.forEach(StateMachineFixture::close);
     }
 
-    private Machine machine(long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
-        var machine = new Machine(new StateMachine.Options(7, 9, 0, minLeaseTtlSeconds, maxLearners, version));
+    private StateMachineFixture machine(long minLeaseTtlSeconds, int maxLearners, ServerVersion version) {
+        var machine =
+                new StateMachineFixture(new StateMachine.Options(7, 9, 0, minLeaseTtlSeconds, maxLearners, version));
         machines.add(machine);
         return machine;
     }
 
-    private static Applied raise(Machine machine, String version) {
+    private static ApplyResult raise(StateMachineFixture machine, String version) {
         return machine.apply(command()
                 .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version)));
     }
@@ -53,7 +54,8 @@ class UpgradeTest {
     }
 
     /** Both machines give the same answers and hold the same state. */
-    private static void alike(Machine one, Machine other, Function<Machine, Applied> entry) {
+    private static void alike(
+            StateMachineFixture one, StateMachineFixture other, Function<StateMachineFixture, ApplyResult> entry) {
         assertEquals(entry.apply(one).outcome(), entry.apply(other).outcome());
         assertEquals(one.state().hash(), other.state().hash());
     }
@@ -102,7 +104,7 @@ class UpgradeTest {
     void command_of_a_later_version_stops_the_member() { // faults D21
         var machine = machine(2, 1, ServerVersion.CURRENT);
         raise(machine, ServerVersion.CURRENT.toString());
-        var put = command().setPut(Requests.put("a", "1")).setUnknownFields(LATER);
+        var put = command().setPut(TestRequests.put("a", "1")).setUnknownFields(LATER);
         var refused = assertThrows(IllegalStateException.class, () -> machine.apply(put));
         assertEquals(
                 "the log holds a command with the fields [4, 100, 1999], which this server, "

@@ -1,9 +1,9 @@
 package io.actd.persistence.testkit;
 
 import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.BackendClosed;
+import io.actd.persistence.backend.BackendClosedException;
 import io.actd.persistence.backend.Bucket;
-import io.actd.persistence.backend.RowCursor;
+import io.actd.persistence.backend.MapCursor;
 import io.actd.persistence.backend.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -75,7 +75,7 @@ public final class MemoryBackend implements Backend {
     }
 
     private Cursor cursor(Bucket bucket, byte[] from, byte @Nullable [] to, long asOf) {
-        return new RowCursor<>(rows(bucket), from, to, v -> valueAt(v, asOf), this::endView);
+        return new MapCursor<>(rows(bucket), from, to, v -> valueAt(v, asOf), this::endView);
     }
 
     private static byte @Nullable [] valueAt(@Nullable Version newest, long asOf) {
@@ -161,6 +161,6 @@ public final class MemoryBackend implements Backend {
     }
 
     private void checkOpen() {
-        if (closed) throw new BackendClosed();
+        if (closed) throw new BackendClosedException();
     }
 }

@@ -20,13 +20,13 @@ final class SimulatedDirectory implements SimulatedNode {
     }
 
     private final SimulatedDisk.Time time;
-    private final Unsynced<Rename> unsynced;
+    private final UnsyncedChanges<Rename> unsynced;
     private final Map<String, SimulatedNode> durableNames = new TreeMap<>();
     private final Map<String, SimulatedNode> names = new TreeMap<>();
 
     SimulatedDirectory(SimulatedDisk.Time time) {
         this.time = time;
-        this.unsynced = new Unsynced<>(time);
+        this.unsynced = new UnsyncedChanges<>(time);
     }
 
     @Override

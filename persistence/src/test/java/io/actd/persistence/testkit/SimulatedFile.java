@@ -37,7 +37,7 @@ final class SimulatedFile implements SimulatedNode {
     }
 
     private final SimulatedDisk.Time time;
-    private final Unsynced<Change> unsynced;
+    private final UnsyncedChanges<Change> unsynced;
     private final SimulatedPages durable;
     private SimulatedPages seen;
     private @Nullable Object lockHolder;
@@ -48,7 +48,7 @@ final class SimulatedFile implements SimulatedNode {
 
     private SimulatedFile(SimulatedDisk.Time time, SimulatedPages content) {
         this.time = time;
-        this.unsynced = new Unsynced<>(time);
+        this.unsynced = new UnsyncedChanges<>(time);
         this.durable = content;
         this.seen = content.copy();
     }

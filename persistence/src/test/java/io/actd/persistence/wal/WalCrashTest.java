@@ -4,12 +4,12 @@ import static io.actd.persistence.wal.WalFixture.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.persistence.testkit.FailpointSchedule.Reached;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.testkit.FailpointSchedule.Reached;
+import io.actd.raft.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +59,7 @@ class WalCrashTest {
 
         private List<Entry> log = new ArrayList<>();
         private HardState hardState = HardState.ZERO;
-        private SnapshotMark mark = SnapshotMark.NONE;
+        private SnapshotMetadata mark = SnapshotMetadata.NONE;
         private @Nullable WalBatch pending;
 
         Story(String failpoint, int seed) {
@@ -122,7 +122,7 @@ class WalCrashTest {
             if (random.nextInt(10) == 0 && hardState.commitIndex() > mark.index()) {
                 long to = random.nextLong(mark.index(), hardState.commitIndex()) + 1;
                 var membership = Membership.of(Set.of(7L), Set.of());
-                return new WalBatch(List.of(), null, new SnapshotMark(to, termAt(to), membership), true);
+                return new WalBatch(List.of(), null, new SnapshotMetadata(to, termAt(to), membership), true);
             }
             if (random.nextInt(15) == 0) return received(term + 1);
             long commit = hardState.commitIndex() + random.nextLong(last - hardState.commitIndex() + 1);
@@ -150,7 +150,7 @@ class WalCrashTest {
         /** The mark of a store received from a leader of a later term: the log has another entry there, or none. */
         private WalBatch received(long term) {
             long index = hardState.commitIndex() + 1 + random.nextInt(8);
-            var mark = new SnapshotMark(index, term, Membership.of(Set.of(7L), Set.of()));
+            var mark = new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of()));
             return new WalBatch(List.of(), new HardState(term, 7, index), mark, true);
         }
 

@@ -4,12 +4,12 @@ import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +111,8 @@ final class WalFixture {
     }
 
     static WalBatch mark(long index, long term) {
-        return new WalBatch(List.of(), null, new SnapshotMark(index, term, Membership.of(Set.of(7L), Set.of())), true);
+        return new WalBatch(
+                List.of(), null, new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of())), true);
     }
 
     /** Entries by value: a payload has the identity of its array. */

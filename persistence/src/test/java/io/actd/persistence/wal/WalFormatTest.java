@@ -8,7 +8,7 @@ import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
+import io.actd.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -41,7 +41,7 @@ class WalFormatTest {
     void bootstrapLog_isByteForByteThatOfEtcd() throws IOException { // spec FM-36
         long node = WalFixture.METADATA.memberId();
         var first = new Entry(1, 1, Entry.Type.CONF_CHANGE, Payload.of(bytes(CONF_CHANGE)));
-        var mark = new SnapshotMark(1, 1, Membership.of(Set.of(node), Set.of()));
+        var mark = new SnapshotMetadata(1, 1, Membership.of(Set.of(node), Set.of()));
         try (var wal = fixture.create(WalOptions.DEFAULTS)) {
             wal.append(new WalBatch(List.of(first), new HardState(1, node, 1), mark, true));
         }

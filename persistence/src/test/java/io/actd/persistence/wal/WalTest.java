@@ -14,12 +14,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.raft.invariant.Invariant;
+import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Payload;
-import io.actd.raft.SnapshotMark;
-import io.actd.persistence.testkit.SimulatedDisk.Operation;
+import io.actd.raft.SnapshotMetadata;
+import io.actd.raft.invariant.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +36,8 @@ class WalTest {
         assertFalse(Wal.exists(fixture.disk, DIRECTORY));
         fixture.create(SMALL).close();
         assertTrue(Wal.exists(fixture.disk, DIRECTORY));
-        assertEquals(new WalRecovery(METADATA, HardState.ZERO, SnapshotMark.NONE, List.of()), fixture.reopened(SMALL));
+        assertEquals(
+                new WalRecovery(METADATA, HardState.ZERO, SnapshotMetadata.NONE, List.of()), fixture.reopened(SMALL));
         assertThrows(IllegalStateException.class, () -> fixture.create(SMALL));
     }
 
@@ -55,7 +56,7 @@ class WalTest {
                 Wal.create(its.environment, DIRECTORY, METADATA, SMALL, beginning)
                         .close();
                 made++;
-            } catch (WalFailed ended) {
+            } catch (WalWriteException ended) {
                 assertTrue(steps < 100, "it ends for ever");
             }
             its.disk.onEveryOperation((operation, path) -> {});
@@ -247,7 +248,7 @@ class WalTest {
     @Test
     void openLog_cannotBeOpenedAgain() { // spec FM-27
         try (var wal = fixture.create(SMALL)) {
-            var failure = assertThrows(WalFailed.class, () -> fixture.open(SMALL));
+            var failure = assertThrows(WalWriteException.class, () -> fixture.open(SMALL));
             assertTrue(failure.toString().contains("locked"), failure.toString());
             wal.append(batch(null, entry(1, 1, 3)));
         }
@@ -260,7 +261,7 @@ class WalTest {
         fixture.disk.onEveryOperation((operation, path) -> {
             if (operation == Operation.SYNC) throw new IOException("Input/output error");
         });
-        var failure = assertThrows(WalFailed.class, () -> wal.append(batch(null, entry(1, 2, "lost"))));
+        var failure = assertThrows(WalWriteException.class, () -> wal.append(batch(null, entry(1, 2, "lost"))));
         assertTrue(failure.toString().contains(fixture.segment(0, 0) + " at byte"), failure.toString());
         fixture.disk.onEveryOperation((operation, path) -> {});
         assertThrows(IllegalStateException.class, () -> wal.append(batch(null, entry(1, 2, "again"))));
@@ -277,7 +278,7 @@ class WalTest {
         fixture.disk.onEveryOperation((operation, path) -> {
             if (operation == Operation.SYNC) throw new IOException("Input/output error");
         });
-        assertThrows(WalFailed.class, () -> wal.append(batch(new HardState(1, 7, 0), entry(1, 1, "read"))));
+        assertThrows(WalWriteException.class, () -> wal.append(batch(new HardState(1, 7, 0), entry(1, 1, "read"))));
         fixture.disk.onEveryOperation((operation, path) -> {});
         wal.close(); // the process ends, the page cache stays
         var read = texts(List.of(entry(1, 1, "read")));
@@ -291,7 +292,7 @@ class WalTest {
         var wal = fixture.create(SMALL);
         wal.append(batch(new HardState(1, 7, 0), entry(1, 1, 3)));
         fixture.disk.limitTo(20_000);
-        assertThrows(WalFailed.class, () -> {
+        assertThrows(WalWriteException.class, () -> {
             for (int i = 2; i < 100; i++) wal.append(batch(null, entry(1, i, 1000)));
         });
         wal.close();

@@ -16,7 +16,10 @@ import picocli.CommandLine.Option;
  * Compares actd with etcd in one run. Starts and warms up both, then runs each workload on one and on the other, for several
  * rounds. The table shows the medians and their ratios.
  */
-@Command(name = "testing/bench/run", mixinStandardHelpOptions = true, description = "Benchmarks actd side by side with etcd.")
+@Command(
+        name = "testing/bench/run",
+        mixinStandardHelpOptions = true,
+        description = "Benchmarks actd side by side with etcd.")
 public final class Bench implements Callable<Integer> {
     @Option(names = "--actd", description = "actd's launcher (default: ${DEFAULT-VALUE})", defaultValue = "bin/actd")
     private String actd = "";
@@ -101,11 +104,14 @@ public final class Bench implements Callable<Integer> {
         var workDir = Files.createTempDirectory("actd-bench");
         var actdFlags = new ArrayList<>(flags);
         if (growth) actdFlags.add("--max-connections-per-address=0");
-        Target.Starter startActd = size -> Target.start("actd", actd, size, 23790, tls, actdFlags, workDir);
-        Target.Starter startEtcd = size -> Target.start("etcd", etcd, size, 23890, tls, List.of(), workDir);
-        if (tasks) new Tasks().compare(List.of(startActd, startEtcd), only, rounds, out);
+        ServerUnderTest.Starter startActd =
+                size -> ServerUnderTest.start("actd", actd, size, 23790, tls, actdFlags, workDir);
+        ServerUnderTest.Starter startEtcd =
+                size -> ServerUnderTest.start("etcd", etcd, size, 23890, tls, List.of(), workDir);
+        if (tasks) new TaskBenchmark().compare(List.of(startActd, startEtcd), only, rounds, out);
         if (growth)
-            new Growth(seconds, warmUpSeconds).compare(startActd, startEtcd, only, Path.of("bench/growth.svg"), out);
+            new ScalingBenchmark(seconds, warmUpSeconds)
+                    .compare(startActd, startEtcd, only, Path.of("bench/growth.svg"), out);
         if (tasks || growth) return 0;
         try (var ours = startActd.start(members);
                 var theirs = startEtcd.start(members)) {
@@ -113,7 +119,7 @@ public final class Bench implements Callable<Integer> {
             if (auth == Auth.BOTH) theirs.enableAuth();
             if (clients) {
                 for (var target : List.of(ours, theirs))
-                    new Clients(seconds, rounds, warmUpSeconds, only).compare(target, out);
+                    new ClientComparison(seconds, rounds, warmUpSeconds, only).compare(target, out);
                 return 0;
             }
             var workloads = (members == 1 ? Workloads.all() : Workloads.cluster())
@@ -121,7 +127,7 @@ public final class Bench implements Callable<Integer> {
                             .filter(workload -> only.matcher(workload.name()).find())
                             .toList();
             if (memory) {
-                new Footprint(workloads, seconds, out).compare(ours, theirs);
+                new MemoryBenchmark(workloads, seconds, out).compare(ours, theirs);
                 return 0;
             }
             // Reads come first, because etcd 3.4 copies a buffer for each read, which grows with the writes.
@@ -145,7 +151,7 @@ public final class Bench implements Callable<Integer> {
         return 0;
     }
 
-    private Row compare(Workload workload, Target ours, Target theirs) throws Exception {
+    private Row compare(Workload workload, ServerUnderTest ours, ServerUnderTest theirs) throws Exception {
         var our = new ArrayList<Sample>();
         var their = new ArrayList<Sample>();
         for (int round = 0; round < rounds; round++) {

@@ -15,7 +15,7 @@ record ClosedLoop<Q extends Message, A extends Message>(
         String name, MethodDescriptor<Q, A> method, LongFunction<Q> request, int connections, int inFlight)
         implements Workload {
     @Override
-    public Sample run(Target target, int seconds) throws InterruptedException {
+    public Sample run(ServerUnderTest target, int seconds) throws InterruptedException {
         try (var client = target.client(connections)) {
             for (int i = 0; i < connections; i++) client.connect(i);
             var run = new Run(client, System.nanoTime() + seconds * 1_000_000_000L);
@@ -30,14 +30,14 @@ record ClosedLoop<Q extends Message, A extends Message>(
     }
 
     private final class Run {
-        private final Client client;
+        private final BenchClient client;
         private final long until;
         private final CountDownLatch ended = new CountDownLatch(inFlight);
         private final AtomicLong numbers = new AtomicLong();
         private final AtomicLong failed = new AtomicLong();
         private final Latencies latencies = new Latencies();
 
-        private Run(Client client, long until) {
+        private Run(BenchClient client, long until) {
             this.client = client;
             this.until = until;
         }

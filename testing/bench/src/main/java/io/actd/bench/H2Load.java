@@ -31,19 +31,25 @@ import java.util.regex.Pattern;
  *     include the opening of the connections
  */
 record H2Load(
-        String name, Message request, boolean json, Target.Members members, int connections, int streams, int perSecond)
+        String name,
+        Message request,
+        boolean json,
+        ServerUnderTest.Members members,
+        int connections,
+        int streams,
+        int perSecond)
         implements Workload {
     private static final Pattern DONE = Pattern.compile("(\\d+) done, (\\d+) succeeded, (\\d+) failed");
 
     /** {@code h2load} writes a line for each request. These writes must not compete for the servers' disk. */
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    static H2Load grpc(String name, Message request, Target.Members members, int connections, int streams) {
+    static H2Load grpc(String name, Message request, ServerUnderTest.Members members, int connections, int streams) {
         return new H2Load(name, request, false, members, connections, streams, 0);
     }
 
     static H2Load json(String name, Message request, int connections, int streams) {
-        return new H2Load(name, request, true, Target.Members.LEADER, connections, streams, 0);
+        return new H2Load(name, request, true, ServerUnderTest.Members.LEADER, connections, streams, 0);
     }
 
     H2Load atRate(int requestsPerSecond) {
@@ -98,7 +104,7 @@ record H2Load(
     }
 
     @Override
-    public Sample run(Target target, int seconds) throws IOException, InterruptedException {
+    public Sample run(ServerUnderTest target, int seconds) throws IOException, InterruptedException {
         var dir = target.newDirectory();
         var body = Files.write(dir.resolve("request"), json ? jsonBody() : grpcBody());
         double cpuBefore = target.cpuSeconds();

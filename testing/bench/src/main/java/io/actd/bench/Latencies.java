@@ -15,7 +15,7 @@ final class Latencies {
         if (at < MAX_SAMPLES) micros[(int) at] = nanos / 1000;
     }
 
-    Sample sample(double seconds, double cpuSeconds, Target target, long failed) {
+    Sample sample(double seconds, double cpuSeconds, ServerUnderTest target, long failed) {
         int n = (int) Math.min(count.get(), MAX_SAMPLES);
         return Sample.of(Arrays.copyOf(micros, n), seconds, cpuSeconds, target.residentMib(), failed);
     }

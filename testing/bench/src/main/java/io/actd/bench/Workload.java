@@ -10,5 +10,5 @@ interface Workload {
     }
 
     /** Runs the workload for about {@code seconds} and returns its results. */
-    Sample run(Target target, int seconds) throws Exception;
+    Sample run(ServerUnderTest target, int seconds) throws Exception;
 }

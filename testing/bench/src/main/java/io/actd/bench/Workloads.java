@@ -1,8 +1,8 @@
 package io.actd.bench;
 
-import static io.actd.bench.Target.Members.ALL;
-import static io.actd.bench.Target.Members.FOLLOWER;
-import static io.actd.bench.Target.Members.LEADER;
+import static io.actd.bench.ServerUnderTest.Members.ALL;
+import static io.actd.bench.ServerUnderTest.Members.FOLLOWER;
+import static io.actd.bench.ServerUnderTest.Members.LEADER;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.CompactionRequest;
@@ -66,8 +66,8 @@ final class Workloads {
                         n -> range("r").build(),
                         4,
                         4),
-                new Streams.FanOut("watch fan-out to 1 000 watchers", 1000),
-                new Streams.KeepAlives("lease keep-alives, 500 streams", 500));
+                new StreamWorkloads.FanOut("watch fan-out to 1 000 watchers", 1000),
+                new StreamWorkloads.KeepAlives("lease keep-alives, 500 streams", 500));
     }
 
     /** The workloads for a cluster, which compare requests to the leader with those to followers. */
@@ -90,7 +90,7 @@ final class Workloads {
 
     private record LockAndUnlock(String name) implements Workload {
         @Override
-        public Sample run(Target target, int seconds) {
+        public Sample run(ServerUnderTest target, int seconds) {
             try (var client = target.client(1)) {
                 var lock = LockRequest.newBuilder()
                         .setName(key("lock", 0))
@@ -108,7 +108,7 @@ final class Workloads {
     }
 
     /** Runs an operation once, and then again as long as the condition holds. */
-    static Sample repeat(Target target, BooleanSupplier again, Runnable operation) {
+    static Sample repeat(ServerUnderTest target, BooleanSupplier again, Runnable operation) {
         var latencies = new Latencies();
         double cpuBefore = target.cpuSeconds();
         long begun = System.nanoTime();
@@ -121,7 +121,7 @@ final class Workloads {
     }
 
     /** The id of a new lease that outlives the workload. */
-    static long grant(Client client) {
+    static long grant(BenchClient client) {
         return client.await(
                         LeaseGrpc.getLeaseGrantMethod(),
                         LeaseGrantRequest.newBuilder().setTTL(600).build())
@@ -154,27 +154,27 @@ final class Workloads {
     }
 
     /** Puts the keys that the range workload reads. */
-    static void prepare(Target target) throws InterruptedException {
+    static void prepare(ServerUnderTest target) throws InterruptedException {
         load(target, "r", RANGE_KEYS);
     }
 
     /** Gives the server time to finish the work of earlier writes, and makes sure that the hot key exists. */
-    static void settle(Target target) throws InterruptedException {
+    static void settle(ServerUnderTest target) throws InterruptedException {
         for (int i = 0; i < 3; i++) {
             load(target, HOT, 1);
-            Target.pause(300);
+            ServerUnderTest.pause(300);
         }
     }
 
     /** The store's revision. */
-    static long revision(Target target) {
+    static long revision(ServerUnderTest target) {
         try (var client = target.client(1)) {
             return client.await(KVGrpc.getRangeMethod(), HOT_GET).getHeader().getRevision();
         }
     }
 
     /** Removes all history, and waits until it is gone. */
-    static void compact(Target target) {
+    static void compact(ServerUnderTest target) {
         try (var client = target.client(1)) {
             client.await(
                     KVGrpc.getCompactMethod(),
@@ -186,7 +186,7 @@ final class Workloads {
     }
 
     /** The term of the leader. */
-    static long term(Target target) throws InterruptedException {
+    static long term(ServerUnderTest target) throws InterruptedException {
         target.findLeader();
         return target.callOnce(
                         target.leaderPort(), MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
@@ -195,24 +195,24 @@ final class Workloads {
     }
 
     /** Whether the member on this port leads. Waits until the member knows a leader. */
-    static boolean leads(Target target, int port) throws InterruptedException {
+    static boolean leads(ServerUnderTest target, int port) throws InterruptedException {
         for (int attempt = 0; attempt < 200; attempt++) {
             var status = target.callOnce(port, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             if (status.isPresent() && status.get().getLeader() != 0) {
                 return status.get().getLeader() == status.get().getHeader().getMemberId();
             }
-            Target.pause(100);
+            ServerUnderTest.pause(100);
         }
         return false;
     }
 
     /** Puts {@code count} keys; returns the time taken in seconds. */
-    static double load(Target target, String prefix, int count) throws InterruptedException {
+    static double load(ServerUnderTest target, String prefix, int count) throws InterruptedException {
         return askAll(target, KVGrpc.getPutMethod(), n -> put(prefix, n), count, 200);
     }
 
     /** Carries out Puts number 0 to {@code count} - 1, many in each transaction. */
-    static void fill(Target target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
+    static void fill(ServerUnderTest target, IntFunction<PutRequest> puts, int count) throws InterruptedException {
         askAll(target, KVGrpc.getTxnMethod(), n -> txn(puts, n * KEYS_PER_TXN), count / KEYS_PER_TXN, 10);
     }
 
@@ -230,7 +230,7 @@ final class Workloads {
 
     /** Sends {@code count} requests to the leader, {@code lanes} at a time; returns the time taken in seconds. */
     static <Q, R> double askAll(
-            Target target, MethodDescriptor<Q, R> method, IntFunction<Q> requests, int count, int lanes)
+            ServerUnderTest target, MethodDescriptor<Q, R> method, IntFunction<Q> requests, int count, int lanes)
             throws InterruptedException {
         long begun = System.nanoTime();
         try (var client = target.client(4)) {
@@ -242,7 +242,7 @@ final class Workloads {
     }
 
     private static <Q, R> void askNext(
-            Client client,
+            BenchClient client,
             MethodDescriptor<Q, R> method,
             IntFunction<Q> requests,
             int n,

@@ -1,6 +1,6 @@
 package io.actd.simulation;
 
-import io.actd.actors.corruption.CorruptionChecks;
+import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.member.MemberConfig;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.api.Member;
@@ -44,6 +44,6 @@ public final class MemberSettings {
                 MemberConfig.AutoCompaction.Off.INSTANCE,
                 MemberConfig.Reconfiguration.DEFAULTS,
                 ServerVersion.CURRENT.toString(),
-                CorruptionChecks.NONE);
+                CorruptionCheckSettings.NONE);
     }
 }

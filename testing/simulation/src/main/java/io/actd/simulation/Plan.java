@@ -2,7 +2,7 @@ package io.actd.simulation;
 
 import io.actd.simulation.client.Workload;
 import io.actd.simulation.fault.Fault;
-import io.actd.simulation.fault.Faults;
+import io.actd.simulation.fault.FaultGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +36,7 @@ public record Plan(
         long snapshotCount,
         long catchupEntries,
         List<Fault> minority,
-        Flaw flaw,
+        InjectedBug flaw,
         List<Fault> faults) {
     /**
      * The clients of the cluster.
@@ -78,7 +78,7 @@ public record Plan(
     public static Plan mixed(long seed, int members) {
         var plan = mixedWithoutPutBack(seed, members);
         if (members < 3 || Math.floorMod(seed, 32) != 7) return plan;
-        return plan.withFaults(Faults.disksPutBack(new SplittableRandom(seed), members, plan.load()));
+        return plan.withFaults(FaultGenerator.disksPutBack(new SplittableRandom(seed), members, plan.load()));
     }
 
     private static Plan mixedWithoutPutBack(long seed, int members) {
@@ -106,15 +106,15 @@ public record Plan(
                         10L << random.nextInt(7),
                         5L << random.nextInt(6),
                         List.of(),
-                        Flaw.NONE,
+                        InjectedBug.NONE,
                         faults(random.split(), members, grows ? spares : 0, load))
-                .withMinority(Faults.ofMinority(random.split(), members + spares, load));
+                .withMinority(FaultGenerator.ofMinority(random.split(), members + spares, load));
     }
 
     private static List<Fault> faults(SplittableRandom random, int members, int joining, Duration load) {
-        var faults = new ArrayList<>(Faults.mixed(random, members + joining, load));
-        faults.addAll(Faults.growth(random, joining, load));
-        faults.addAll(Faults.lostDisks(random, members + joining, load)); // last, so that old seeds stay valid
+        var faults = new ArrayList<>(FaultGenerator.mixed(random, members + joining, load));
+        faults.addAll(FaultGenerator.growth(random, joining, load));
+        faults.addAll(FaultGenerator.lostDisks(random, members + joining, load)); // last, so that old seeds stay valid
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }
@@ -134,7 +134,7 @@ public record Plan(
     }
 
     /** The part of this plan that {@code cut} leaves. */
-    public Plan cut(Cut cut) {
+    public Plan cut(PlanSubset cut) {
         var left = cut.faults().stream().map(faults::get).toList();
         return with(cut.draw(), cut.load(), clients.withPairs(cut.clients()), minority, flaw, left);
     }
@@ -145,7 +145,7 @@ public record Plan(
     }
 
     /** The same plan for members with a fault of their own. */
-    public Plan with(Flaw some) {
+    public Plan with(InjectedBug some) {
         return with(seed, load, clients, minority, some, faults);
     }
 
@@ -159,7 +159,7 @@ public record Plan(
             Duration itsLoad,
             Clients itsClients,
             List<Fault> itsMinority,
-            Flaw itsFlaw,
+            InjectedBug itsFlaw,
             List<Fault> itsFaults) {
         return new Plan(
                 itsSeed,
@@ -179,6 +179,6 @@ public record Plan(
     /** The command that runs this plan again. */
     public String command() {
         var which = scenario.isEmpty() ? "--members " + members : "--scenario " + scenario;
-        return "testing/simulate " + which + " --seed " + seed + (flaw == Flaw.NONE ? "" : " " + flaw.option());
+        return "testing/simulate " + which + " --seed " + seed + (flaw == InjectedBug.NONE ? "" : " " + flaw.option());
     }
 }

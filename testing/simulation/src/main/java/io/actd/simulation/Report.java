@@ -1,6 +1,6 @@
 package io.actd.simulation;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.fault.Fault;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ public record Report(
         long powerLosses,
         Map<Fault.Kind, Integer> faults,
         Map<String, Integer> deaths,
-        Map<Moment, Long> moments,
+        Map<CoverageEvent, Long> moments,
         int windows,
         List<String> violations) {
     public Report {

@@ -1,35 +1,35 @@
 package io.actd.simulation;
 
 import ch.qos.logback.classic.Level;
-import io.actd.testkit.check.History;
-import io.actd.testkit.check.LeaseChecker;
-import io.actd.testkit.check.RevisionOrderChecker;
-import io.actd.testkit.check.WindowSearch;
+import io.actd.persistence.testkit.SimulatedDisk.Operation;
 import io.actd.protocol.api.Member;
-import io.actd.simulation.check.AppliedStates;
-import io.actd.simulation.check.Calm;
-import io.actd.simulation.check.Moment;
-import io.actd.simulation.check.Moments;
-import io.actd.simulation.check.RaftPromises;
+import io.actd.simulation.check.AppliedStateChecker;
+import io.actd.simulation.check.CoverageCounters;
+import io.actd.simulation.check.CoverageEvent;
+import io.actd.simulation.check.RaftInvariants;
+import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.client.Compactor;
 import io.actd.simulation.client.KvClient;
 import io.actd.simulation.client.LeaseClient;
-import io.actd.simulation.client.Liveness;
+import io.actd.simulation.client.LivenessChecker;
+import io.actd.simulation.client.PermissionClient;
 import io.actd.simulation.client.Recorder;
-import io.actd.simulation.client.Rights;
-import io.actd.simulation.client.Watches;
+import io.actd.simulation.client.WatchWorkload;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.cluster.SimulatedNetwork;
-import io.actd.simulation.fault.Faults;
+import io.actd.simulation.fault.DiskCorruptions;
+import io.actd.simulation.fault.FaultGenerator;
 import io.actd.simulation.fault.LostDisks;
 import io.actd.simulation.fault.MemberChanges;
 import io.actd.simulation.fault.Nemesis;
-import io.actd.simulation.fault.Repairs;
-import io.actd.simulation.scheduler.JournalTap;
+import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
 import io.actd.simulation.scheduler.VirtualProcess;
-import io.actd.persistence.testkit.SimulatedDisk.Operation;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.LeaseChecker;
+import io.actd.testkit.check.RevisionOrderChecker;
+import io.actd.testkit.check.WindowedLinearizabilityChecker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class Simulation {
     private static final int FIRST_INSISTENT = 70;
     private static final KvClient.Pace INSISTENT = new KvClient.Pace(200_000_000, 20, 200_000_000);
 
-    private static final Duration STANDOFF = Liveness.MAJORITY_WITHIN.plusSeconds(5);
+    private static final Duration STANDOFF = LivenessChecker.MAJORITY_WITHIN.plusSeconds(5);
     /** About three times the longest time in some hundred seeds. */
     private static final Duration REPAIRED_WITHIN = Duration.ofSeconds(40);
 
@@ -78,12 +78,12 @@ public final class Simulation {
     private final List<Machine> machines = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Recorder recorder;
-    private final Calm calm;
-    private final Liveness liveness;
-    private final RaftPromises promises;
-    private final AppliedStates states;
+    private final StabilityTracker calm;
+    private final LivenessChecker liveness;
+    private final RaftInvariants promises;
+    private final AppliedStateChecker states;
     private final MemberChanges changes;
-    private final Repairs repairs;
+    private final DiskCorruptions repairs;
     private final LostDisks lostDisks;
     private final long longestRestartNanos;
     private String lastError = "";
@@ -97,12 +97,12 @@ public final class Simulation {
         this.queue = new RunQueue(random.split(), trace);
         this.environment = new VirtualProcess("*", queue, 1);
         this.recorder = new Recorder(queue);
-        this.calm = new Calm(queue::now);
-        this.liveness = new Liveness(queue::now, calm::untouchedSinceNanos, machines, this::violated);
-        this.promises = new RaftPromises(machines, this::ledAnew, this::violated);
-        this.states = new AppliedStates(machines, this::violated);
+        this.calm = new StabilityTracker(queue::now);
+        this.liveness = new LivenessChecker(queue::now, calm::untouchedSinceNanos, machines, this::violated);
+        this.promises = new RaftInvariants(machines, this::ledAnew, this::violated);
+        this.states = new AppliedStateChecker(machines, this::violated);
         this.changes = new MemberChanges(machines, queue, random.split(), calm);
-        this.repairs = new Repairs(machines, changes, queue, random.split(), calm, this::beyondHelp);
+        this.repairs = new DiskCorruptions(machines, changes, queue, random.split(), calm, this::beyondHelp);
         this.lostDisks = new LostDisks(machines, changes, repairs, queue, calm);
         this.longestRestartNanos = random.nextInt(4) == 0 ? SOON_NANOS : LONGEST_RESTART_NANOS;
         queue.latenessUpTo(plan.latenessNanos());
@@ -127,11 +127,11 @@ public final class Simulation {
     }
 
     private Report run() {
-        LogTap.read(trace.isRead() ? Level.INFO : Level.ERROR, this::logged);
+        LogCapture.read(trace.isRead() ? Level.INFO : Level.ERROR, this::logged);
         try {
             return simulate();
         } finally {
-            LogTap.stopReading();
+            LogCapture.stopReading();
         }
     }
 
@@ -155,7 +155,7 @@ public final class Simulation {
         load.stop();
         if (!runUntil(this::isWhole, REPAIRED_WITHIN))
             violated("LIVENESS a change of members or a repair did not come about in " + REPAIRED_WITHIN);
-        var ending = new Ending(plan, machines, recorder, queue, random.split());
+        var ending = new FinalChecks(plan, machines, recorder, queue, random.split());
         ending.begin();
         runUntil(() -> load.isOver(ending), QUIET_WITHIN);
         long quietNanos = queue.now() - healedNanos;
@@ -226,9 +226,9 @@ public final class Simulation {
         trace.event(queue.now(), "!", "VIOLATION " + what);
     }
 
-    private Map<Moment, Long> moments(History history) {
+    private Map<CoverageEvent, Long> moments(History history) {
         if (!judged) return Map.of();
-        var moments = Moments.of(history, recorder.leases());
+        var moments = CoverageCounters.of(history, recorder.leases());
         promises.addTo(moments);
         return moments;
     }
@@ -236,10 +236,10 @@ public final class Simulation {
     private void check(History history) {
         for (var violation : RevisionOrderChecker.check(history))
             violated(violation.rule() + " " + violation.evidence());
-        var windows = WindowSearch.check(history, WINDOW);
+        var windows = WindowedLinearizabilityChecker.check(history, WINDOW);
         searchedWindows = windows.windows();
         windows.failures().forEach(failure -> violated("WINDOW " + failure));
-        for (var violation : LeaseChecker.check(history, recorder.leases(), 1 + Faults.drift(plan.faults())))
+        for (var violation : LeaseChecker.check(history, recorder.leases(), 1 + FaultGenerator.drift(plan.faults())))
             violated(violation.rule() + " " + violation.evidence());
     }
 
@@ -291,7 +291,7 @@ public final class Simulation {
         }
 
         @Override
-        public JournalTap.Reader reader(Machine machine) {
+        public ObservedJournal.Reader reader(Machine machine) {
             return promises.log(machine.memberId());
         }
 
@@ -357,8 +357,8 @@ public final class Simulation {
     private final class Load {
         private final List<KvClient> clients = new ArrayList<>();
         private final List<LeaseClient> holders = new ArrayList<>();
-        private final @Nullable Rights rights;
-        private final Watches watches;
+        private final @Nullable PermissionClient rights;
+        private final WatchWorkload watches;
         private final Compactor compactor;
 
         Load() {
@@ -370,7 +370,7 @@ public final class Simulation {
                     machines,
                     recorder,
                     queue,
-                    Faults.drift(plan.faults()),
+                    FaultGenerator.drift(plan.faults()),
                     MemberSettings.ELECTION_TIMEOUT.toNanos(),
                     MemberSettings.LEASE_CHECKPOINTS.toNanos(),
                     calm::sinceNanos,
@@ -378,9 +378,11 @@ public final class Simulation {
             for (int i = 0; i < who.leases(); i++)
                 holders.add(new LeaseClient(FIRST_HOLDER + i, around, random.split()));
             rights = who.rights()
-                    ? new Rights(FIRST_HOLDER - 1, machines, recorder, queue, random.split(), Simulation.this::violated)
+                    ? new PermissionClient(
+                            FIRST_HOLDER - 1, machines, recorder, queue, random.split(), Simulation.this::violated)
                     : null;
-            watches = new Watches(who.watches(), machines, recorder, queue, random.split(), Simulation.this::violated);
+            watches = new WatchWorkload(
+                    who.watches(), machines, recorder, queue, random.split(), Simulation.this::violated);
             compactor = new Compactor(
                     machines, recorder, queue, random.split(), watches.log()::seenRevision, who.compactEveryNanos());
         }
@@ -414,7 +416,7 @@ public final class Simulation {
         /**
          * True when all clients are done. It waits for every answer, because calls with an unknown outcome belong to the history.
          */
-        boolean isOver(Ending ending) {
+        boolean isOver(FinalChecks ending) {
             return ending.isQuiet(watches.log().seenRevision())
                     && compactor.isIdle()
                     && clients.stream().allMatch(KvClient::isIdle)

@@ -3,12 +3,12 @@ package io.actd.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.simulation.runner.Campaign;
-import io.actd.simulation.runner.Failure;
-import io.actd.simulation.runner.FailurePrinter;
-import io.actd.simulation.runner.Tally;
 import io.actd.simulation.fault.Fault;
 import io.actd.simulation.fault.Nemesis;
+import io.actd.simulation.runner.Failure;
+import io.actd.simulation.runner.FailurePrinter;
+import io.actd.simulation.runner.RunSummary;
+import io.actd.simulation.runner.SimulationRunner;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -42,20 +42,22 @@ class SimulationTest {
             Plan.mixed(70, 3), // the same
             Plan.mixed(464, 1), // StartIT: a voter could not join the only member that waited for it
             Plan.mixed(683, 1), // the same
-            Plan.mixed(987, 1), // LessorAnswersTest: a leader that was removed renewed a lease the next one had revoked
             Plan.mixed(
-                    2226, 3), // MembershipRulesTest: of two voters the one that led was removed, the other never heard
-            Plan.mixed(3003, 3), // LessorAnswersTest: a keep-alive was answered after the lease's revocation had been
+                    987, 1), // LessorResponsesTest: a leader that was removed renewed a lease the next one had revoked
+            Plan.mixed(2226, 3), // MembershipTest: of two voters the one that led was removed, the other never heard
+            Plan.mixed(3003, 3), // LessorResponsesTest: a keep-alive was answered after the lease's revocation had been
             Plan.mixed(3055, 3), // the same
             Plan.mixed(3090, 3), // the same
-            Plan.mixed(1795344202578L, 3), // MembershipRulesTest: of two voters one left, the other did not know
+            Plan.mixed(1795344202578L, 3), // MembershipTest: of two voters one left, the other did not know
             Plan.mixed(1795344202953L, 3), // the same
             Plan.mixed(1795344201683L, 1), // the same
             Plan.mixed(1795298027938L, 3), // track record: of two voters the one that led left while the other was down
-            Plan.mixed(1795344202301L, 1), // WglCheckerTest: too many writes of unknown outcome for the search
-            Plan.mixed(3016551, 3), // ArrivalTest: a disk put back to before it joined waited for a place for ever
+            Plan.mixed(
+                    1795344202301L, 1), // LinearizabilityCheckerTest: too many writes of unknown outcome for the search
+            Plan.mixed(
+                    3016551, 3), // BootstrapOrJoinTest: a disk put back to before it joined waited for a place for ever
             Plan.mixed(3004527, 3), // LessorLeadershipTest: a checkpoint outlasted a renewal
-            Plan.mixed(3014882, 3), // LivenessTest: the leader had the lasting fault, and crashed late
+            Plan.mixed(3014882, 3), // LivenessCheckerTest: the leader had the lasting fault, and crashed late
             Plan.mixed(9230, 3)); // of the simulation: a call still under way at the end was not in the history
 
     @Tag("soak")
@@ -90,11 +92,11 @@ class SimulationTest {
                 .iterator();
     }
 
-    private static Tally run(Iterator<Plan> plans, boolean twice) {
-        return Campaign.run(plans, THREADS, twice, new FailurePrinter(System.out::println));
+    private static RunSummary run(Iterator<Plan> plans, boolean twice) {
+        return SimulationRunner.run(plans, THREADS, twice, new FailurePrinter(System.out::println));
     }
 
-    private static void assertNoneFailed(Tally tally) {
+    private static void assertNoneFailed(RunSummary tally) {
         Stream<String> failures = tally.failures().stream().map(Failure::toString);
         assertEquals(List.of(), failures.toList());
     }

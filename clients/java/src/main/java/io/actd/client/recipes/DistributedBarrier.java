@@ -13,7 +13,7 @@ import java.time.Duration;
 /** A barrier that makes programs wait until another program removes it. */
 public final class DistributedBarrier {
     private final Store store;
-    private final Line line;
+    private final WaitQueue line;
     private final String path;
 
     /**
@@ -23,7 +23,7 @@ public final class DistributedBarrier {
      */
     public DistributedBarrier(Store store, Session session, String path) {
         this.store = store;
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
     }
 
@@ -42,7 +42,7 @@ public final class DistributedBarrier {
 
     /** Waits until the barrier is removed, even if it is set again at once; false if it was still there after {@code timeout}. */
     public boolean waitOnBarrier(Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
+        long deadline = WaitQueue.deadline(timeout);
         long firstSeen = Long.MAX_VALUE;
         try {
             while (true) {

@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DistributedDoubleBarrier {
     private final Store store;
-    private final Line line;
+    private final WaitQueue line;
     private final String path;
     private final String waiters;
     private final String ready;
     private final int members;
-    private @Nullable Hold place;
+    private @Nullable LockHandle place;
     private long round;
 
     /** A barrier for {@code members} programs. */
     public DistributedDoubleBarrier(Store store, Session session, String path, int members) {
         this.store = store;
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
         this.waiters = path + "/waiters/";
         this.ready = path + "/ready";
@@ -38,7 +38,7 @@ public final class DistributedDoubleBarrier {
     /** Waits until all programs have entered; false if they did not come in time: then this program has left again. */
     public boolean enter(Duration timeout) throws InterruptedException {
         if (place != null) throw new IllegalStateException("already within");
-        long deadline = Line.deadline(timeout);
+        long deadline = WaitQueue.deadline(timeout);
         var own = line.join(waiters, "");
         boolean begun = false;
         try {
@@ -76,7 +76,7 @@ public final class DistributedDoubleBarrier {
     /** Leaves, and waits until all programs of this round have left; false if they did not in time. */
     public boolean leave(Duration timeout) throws InterruptedException {
         if (place == null) throw new IllegalStateException("not within");
-        long deadline = Line.deadline(timeout);
+        long deadline = WaitQueue.deadline(timeout);
         place.close();
         place = null;
         var others = Keys.prefix(waiters);

@@ -26,10 +26,10 @@ public final class DistributedQueue {
     /** An item that this program works on. If it is closed without {@link #done}, another program gets it. */
     public static final class Item implements AutoCloseable {
         private final Store store;
-        private final Hold claim;
+        private final LockHandle claim;
         private final KeyValue item;
 
-        private Item(Store store, Hold claim, KeyValue item) {
+        private Item(Store store, LockHandle claim, KeyValue item) {
             this.store = store;
             this.claim = claim;
             this.item = item;
@@ -69,7 +69,7 @@ public final class DistributedQueue {
 
     private final Store store;
     private final Session session;
-    private final Line line;
+    private final WaitQueue line;
     private final String path;
     private final String counter;
     private final String items;
@@ -79,7 +79,7 @@ public final class DistributedQueue {
     public DistributedQueue(Store store, Session session, String path) {
         this.store = store;
         this.session = session;
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
         this.counter = path + "/last";
         this.items = path + "/items/";
@@ -105,7 +105,7 @@ public final class DistributedQueue {
 
     /** Waits for an item that no program works on; empty if none came in time. */
     public Optional<Item> take(Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
+        long deadline = WaitQueue.deadline(timeout);
         try {
             while (true) {
                 var seen = store.when()
@@ -149,15 +149,15 @@ public final class DistributedQueue {
                     .repeatable()
                     .commit();
         } catch (StoreException e) {
-            Hold.deleteLater(store, session, Keys.key(key).hasValue(mine));
+            LockHandle.deleteLater(store, session, Keys.key(key).hasValue(mine));
             throw e;
         }
         if (claimed.succeeded())
-            return Optional.of(new Item(store, new Hold(store, session, key, claimed.revision()), item));
+            return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
         return claimed.got(0)
                 .first()
                 .filter(claim -> claim.value().equals(mine)) // an earlier attempt took it, but its answer was lost
-                .map(claim -> new Item(store, new Hold(store, session, key, claim.createRevision()), item));
+                .map(claim -> new Item(store, new LockHandle(store, session, key, claim.createRevision()), item));
     }
 
     private boolean isNews(Change change) {

@@ -10,8 +10,8 @@ public interface InterProcessLock {
      *
      * @throws SessionLostException if the session ends meanwhile
      */
-    default Hold acquire() throws InterruptedException {
-        return acquire(Line.FOR_EVER).orElseThrow(SessionLostException::new);
+    default LockHandle acquire() throws InterruptedException {
+        return acquire(WaitQueue.FOR_EVER).orElseThrow(SessionLostException::new);
     }
 
     /**
@@ -19,5 +19,5 @@ public interface InterProcessLock {
      *
      * @throws SessionLostException if the session ends meanwhile
      */
-    Optional<Hold> acquire(Duration timeout) throws InterruptedException;
+    Optional<LockHandle> acquire(Duration timeout) throws InterruptedException;
 }

@@ -15,9 +15,9 @@ public final class InterProcessMultiLock {
     }
 
     /** Waits for at most {@code timeout}; empty if not all were free in time. The caller closes the holds, one for each lock. */
-    public Optional<List<Hold>> acquire(Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
-        var held = new ArrayList<Hold>();
+    public Optional<List<LockHandle>> acquire(Duration timeout) throws InterruptedException {
+        long deadline = WaitQueue.deadline(timeout);
+        var held = new ArrayList<LockHandle>();
         boolean all = false;
         try {
             for (var lock : locks) {
@@ -28,7 +28,7 @@ public final class InterProcessMultiLock {
             all = true;
             return Optional.of(List.copyOf(held));
         } finally {
-            if (!all) held.reversed().forEach(Hold::close);
+            if (!all) held.reversed().forEach(LockHandle::close);
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * {@code concurrency.Mutex} take the same lock.
  */
 public final class InterProcessMutex implements InterProcessLock {
-    private final Line line;
+    private final WaitQueue line;
     private final String prefix;
 
     /**
@@ -23,17 +23,17 @@ public final class InterProcessMutex implements InterProcessLock {
      * @param session if it ends, the lock is free
      */
     public InterProcessMutex(Store store, Session session, String path) {
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.prefix = requireNonNull(path, "path") + "/";
     }
 
     @Override
-    public Optional<Hold> acquire(Duration timeout) throws InterruptedException {
+    public Optional<LockHandle> acquire(Duration timeout) throws InterruptedException {
         return acquire("", timeout);
     }
 
-    Optional<Hold> acquire(String value, Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
+    Optional<LockHandle> acquire(String value, Duration timeout) throws InterruptedException {
+        long deadline = WaitQueue.deadline(timeout);
         var place = line.join(prefix, value);
         // Waits only for the place right before this one, so one release wakes one waiting program.
         var before = Op.get(Keys.prefix(prefix))

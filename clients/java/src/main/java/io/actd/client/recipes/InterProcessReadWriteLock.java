@@ -11,12 +11,12 @@ import java.util.Optional;
 
 /** A lock with many readers or one writer. Readers that come after a waiting writer wait for it, so the writer gets its turn. */
 public final class InterProcessReadWriteLock {
-    private final Line line;
+    private final WaitQueue line;
     private final String path;
 
     /** The lock named {@code path}. */
     public InterProcessReadWriteLock(Store store, Session session, String path) {
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.path = requireNonNull(path, "path");
     }
 
@@ -30,8 +30,8 @@ public final class InterProcessReadWriteLock {
         return timeout -> acquire("/write/", "/", timeout);
     }
 
-    private Optional<Hold> acquire(String own, String others, Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
+    private Optional<LockHandle> acquire(String own, String others, Duration timeout) throws InterruptedException {
+        long deadline = WaitQueue.deadline(timeout);
         var place = line.join(path + own, "");
         var before = Op.get(Keys.prefix(path + others))
                 .order(Op.Order.NEWEST_FIRST)

@@ -11,21 +11,21 @@ import java.util.Optional;
 
 /** A number of permits, given in the order of the requests. All programs must name the same number of permits. */
 public final class InterProcessSemaphore implements InterProcessLock {
-    private final Line line;
+    private final WaitQueue line;
     private final String prefix;
     private final int permits;
 
     /** The semaphore named {@code path} with that many permits. */
     public InterProcessSemaphore(Store store, Session session, String path, int permits) {
         if (permits < 1) throw new IllegalArgumentException("a semaphore needs a permit");
-        this.line = new Line(store, session);
+        this.line = new WaitQueue(store, session);
         this.prefix = requireNonNull(path, "path") + "/";
         this.permits = permits;
     }
 
     @Override
-    public Optional<Hold> acquire(Duration timeout) throws InterruptedException {
-        long deadline = Line.deadline(timeout);
+    public Optional<LockHandle> acquire(Duration timeout) throws InterruptedException {
+        long deadline = WaitQueue.deadline(timeout);
         var place = line.join(prefix, "");
         var all = Keys.prefix(prefix);
         boolean held = line.await(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderLatch implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final java.util.concurrent.locks.Condition elected = lock.newCondition();
-    private volatile @Nullable Hold leadership;
+    private volatile @Nullable LockHandle leadership;
     private volatile boolean closed;
     private final LeaderSelector selector;
 
@@ -31,7 +31,7 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    private void lead(Hold hold) throws InterruptedException {
+    private void lead(LockHandle hold) throws InterruptedException {
         leadership = hold;
         wake();
         try {
@@ -49,12 +49,12 @@ public final class LeaderLatch implements AutoCloseable {
 
     /** The condition for writes that only the leader may do; empty if this program does not lead. */
     public Optional<Condition> stillLeader() {
-        return Optional.ofNullable(leadership).map(Hold::stillHeld);
+        return Optional.ofNullable(leadership).map(LockHandle::stillHeld);
     }
 
-    /** The fencing token of this leadership ({@link Hold#token}); empty if this program does not lead. */
+    /** The fencing token of this leadership ({@link LockHandle#token}); empty if this program does not lead. */
     public Optional<Long> token() {
-        return Optional.ofNullable(leadership).map(Hold::token);
+        return Optional.ofNullable(leadership).map(LockHandle::token);
     }
 
     /**

@@ -26,9 +26,9 @@ public final class LeaderSelector implements AutoCloseable {
         /**
          * Leads until it returns. It is interrupted as soon as leadership may be lost.
          *
-         * @param leadership its {@link Hold#stillHeld} is the condition for writes that only the leader may do
+         * @param leadership its {@link LockHandle#stillHeld} is the condition for writes that only the leader may do
          */
-        void lead(Hold leadership) throws InterruptedException;
+        void lead(LockHandle leadership) throws InterruptedException;
     }
 
     private static final System.Logger LOG = System.getLogger("io.actd.client");
@@ -71,7 +71,7 @@ public final class LeaderSelector implements AutoCloseable {
     private void run() {
         while (!closed && !store.isClosed()) {
             try (var session = store.session(life)) {
-                var leadership = new InterProcessMutex(store, session, path).acquire(id, Line.FOR_EVER);
+                var leadership = new InterProcessMutex(store, session, path).acquire(id, WaitQueue.FOR_EVER);
                 if (leadership.isPresent()) lead(leadership.get());
             } catch (InterruptedException e) {
                 // by close()
@@ -83,7 +83,7 @@ public final class LeaderSelector implements AutoCloseable {
         }
     }
 
-    private void lead(Hold leadership) throws InterruptedException {
+    private void lead(LockHandle leadership) throws InterruptedException {
         var leading = Thread.ofVirtual().name("actd-leader-" + path).unstarted(() -> {
             try {
                 task.lead(leadership);

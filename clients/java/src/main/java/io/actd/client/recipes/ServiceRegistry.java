@@ -36,10 +36,10 @@ public final class ServiceRegistry implements AutoCloseable {
      *
      * @param address e.g. {@code 10.0.0.7:8080}
      */
-    public Presence register(String service, String address) {
+    public EphemeralKey register(String service, String address) {
         if (!PLAIN.matcher(address).matches()) throw new IllegalArgumentException("not HOST:PORT: " + address);
         var value = "{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":null}";
-        return new Presence(store, Op.put(service + "/" + address, value), life);
+        return new EphemeralKey(store, Op.put(service + "/" + address, value), life);
     }
 
     /**
@@ -66,7 +66,7 @@ public final class ServiceRegistry implements AutoCloseable {
         cache(service).onChange(change -> listener.run());
     }
 
-    /** Stops following services. Registered addresses stay until their {@link Presence} is closed. */
+    /** Stops following services. Registered addresses stay until their {@link EphemeralKey} is closed. */
     @Override
     public void close() {
         known.values().forEach(TreeCache::close);

@@ -2,7 +2,7 @@
  * Locks, elections, barriers, queues, counters and caches. The classes have the names that Curator uses.
  *
  * <p>A program can be paused for longer than its session lives. Then another program gets the lock, and the paused program does
- * not know it. So write with the condition {@link io.actd.client.recipes.Hold#stillHeld}: the store refuses the write if the lock
+ * not know it. So write with the condition {@link io.actd.client.recipes.LockHandle#stillHeld}: the store refuses the write if the lock
  * is lost.
  *
  * <pre>{@code

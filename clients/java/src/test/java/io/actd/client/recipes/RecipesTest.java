@@ -14,8 +14,8 @@ import io.actd.client.ServerTest;
 import io.actd.client.Session;
 import io.actd.client.Settings;
 import io.actd.client.Store;
-import io.actd.testkit.Cable;
 import io.actd.testkit.Etcd;
+import io.actd.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,7 @@ class RecipesTest extends ServerTest {
     @Test
     @Tag("soak")
     void a_holder_that_was_away_for_longer_than_its_session_can_not_write_any_more() throws Exception {
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var away = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(2)))) {
             var old = new InterProcessMutex(away, away.session(Duration.ofSeconds(5)), "paused").acquire();
             var guarded = away.when(old.stillHeld()).then(put("paused-value", "old"));
@@ -110,7 +110,7 @@ class RecipesTest extends ServerTest {
         var life = Duration.ofSeconds(3);
         var queue = new DistributedQueue(store, session, "away-queue");
         queue.put(Bytes.of(1));
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var away = Store.connect(cable.url());
                 var latch = new LeaderLatch(away, "away-latch", "old", life)) {
             latch.await();
@@ -254,7 +254,7 @@ class RecipesTest extends ServerTest {
             assertTrue(both.acquire(NOT_AT_ALL).isEmpty());
             a.acquire(NOT_AT_ALL).orElseThrow().close();
         }
-        both.acquire(NOT_AT_ALL).orElseThrow().forEach(Hold::close);
+        both.acquire(NOT_AT_ALL).orElseThrow().forEach(LockHandle::close);
     }
 
     @Test
@@ -430,7 +430,7 @@ class RecipesTest extends ServerTest {
         store.put("tree/1", "1");
         store.put("tree/2", "2");
         var told = new LinkedBlockingQueue<String>();
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var other = Store.connect(cable.url());
                 var cache = new TreeCache(other, prefix("tree/"))) {
             cache.onChange(change -> {
@@ -472,9 +472,9 @@ class RecipesTest extends ServerTest {
 
     @Test
     void a_presence_comes_back_after_its_session_was_lost() throws Exception {
-        try (var cable = new Cable(server.url());
+        try (var cable = new TcpProxy(server.url());
                 var other = Store.connect(cable.url());
-                var presence = new Presence(other, put("here", "yes"), Duration.ofSeconds(2))) {
+                var presence = new EphemeralKey(other, put("here", "yes"), Duration.ofSeconds(2))) {
             cable.refuse();
             while (store.get("here").isPresent()) LockSupport.parkNanos(1_000_000);
             cable.allow();
@@ -504,15 +504,16 @@ class RecipesTest extends ServerTest {
 
     @Test
     void waitersKeyIsDeleted_failsAtOnce() throws Exception {
-        var line = new Line(store, session);
+        var line = new WaitQueue(store, session);
         var holder = line.join("deleted/", "");
         var place = line.join("deleted/", "");
-        Line.Ahead deleteOwnKeyAndWait = ahead -> {
+        WaitQueue.Ahead deleteOwnKeyAndWait = ahead -> {
             store.when().then(Op.delete(Keys.key(place.key()))).commit();
             return Keys.key(holder.key());
         };
         assertThrows(
                 SessionLostException.class,
-                () -> line.await(place, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, Line.deadline(LONG)));
+                () -> line.await(
+                        place, Op.get(Keys.prefix("deleted/")), deleteOwnKeyAndWait, WaitQueue.deadline(LONG)));
     }
 }

@@ -49,7 +49,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     private final String states;
     private final String tags;
     private final long writer = new SecureRandom().nextLong();
-    private final InOrder inOrder = new InOrder();
+    private final PerIdSequencer inOrder = new PerIdSequencer();
 
     StateStore(ExtendedActorSystem system) {
         var shared = ActdStore.get(system);

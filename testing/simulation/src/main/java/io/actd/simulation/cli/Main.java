@@ -1,16 +1,16 @@
 package io.actd.simulation.cli;
 
-import io.actd.simulation.Cut;
-import io.actd.simulation.Flaw;
+import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
+import io.actd.simulation.PlanSubset;
 import io.actd.simulation.Report;
 import io.actd.simulation.Simulation;
-import io.actd.simulation.runner.Campaign;
 import io.actd.simulation.runner.Failure;
 import io.actd.simulation.runner.FailurePrinter;
 import io.actd.simulation.runner.Shrinker;
-import io.actd.simulation.scenario.Performance;
+import io.actd.simulation.runner.SimulationRunner;
 import io.actd.simulation.scenario.Scenario;
+import io.actd.simulation.scenario.ScenarioResult;
 import io.actd.simulation.scenario.Scenarios;
 import java.time.Duration;
 import java.util.List;
@@ -128,7 +128,8 @@ public final class Main implements Callable<Integer> {
 
     private Plan plan(long s) {
         var plan = scenario != null ? scenario.plan(s) : Plan.mixed(s, members == 0 ? Plan.membersOf(s) : members);
-        return plan.with(lyingDisks ? Flaw.LYING_DISKS : noIdentities ? Flaw.NO_IDENTITIES : Flaw.NONE);
+        return plan.with(
+                lyingDisks ? InjectedBug.LYING_DISKS : noIdentities ? InjectedBug.NO_IDENTITIES : InjectedBug.NONE);
     }
 
     private void progress(long next) {
@@ -144,7 +145,7 @@ public final class Main implements Callable<Integer> {
                 .mapToObj(this::plan)
                 .iterator();
         Consumer<Failure> printer = noShrink ? System.out::println : new FailurePrinter(System.out::println);
-        var tally = Campaign.run(plans, threads, twice, printer);
+        var tally = SimulationRunner.run(plans, threads, twice, printer);
         System.out.println(tally.summary((System.nanoTime() - begun) / 1e9));
         System.out.println(tally.settling());
         System.out.println("faults that took effect: " + tally.faultsByKind());
@@ -155,7 +156,7 @@ public final class Main implements Callable<Integer> {
     private static boolean runScenarios() {
         boolean ok = true;
         for (var each : Scenarios.all()) {
-            var performance = Performance.of(each, SEEDS_OF_A_SCENARIO);
+            var performance = ScenarioResult.of(each, SEEDS_OF_A_SCENARIO);
             System.out.println(performance.summary());
             performance.failures().forEach(System.out::println);
             performance.missing().forEach(missing -> System.out.println("  came about too seldom: " + missing));
@@ -195,8 +196,8 @@ public final class Main implements Callable<Integer> {
         return report.ok() && same;
     }
 
-    private Cut cut(Plan plan) {
-        var cut = Cut.none(plan);
+    private PlanSubset cut(Plan plan) {
+        var cut = PlanSubset.none(plan);
         if (faults != null) cut = cut.withFaults(faults);
         if (clients >= 0) cut = cut.withClients(clients);
         if (loadMillis > 0) cut = cut.withLoad(Duration.ofMillis(loadMillis));

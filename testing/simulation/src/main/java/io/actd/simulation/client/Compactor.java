@@ -15,7 +15,7 @@ public final class Compactor {
     private final Recorder recorder;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final Calls calls;
+    private final SimulatedRpc calls;
     private final LongSupplier seenRevision;
     private final long everyNanos;
     private boolean asking;
@@ -35,7 +35,7 @@ public final class Compactor {
         this.random = random;
         this.seenRevision = seenRevision;
         this.everyNanos = everyNanos;
-        this.calls = Calls.of("comp", queue, random.split());
+        this.calls = SimulatedRpc.of("comp", queue, random.split());
     }
 
     public void start() {

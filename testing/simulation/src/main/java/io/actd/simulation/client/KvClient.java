@@ -1,9 +1,9 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.testkit.check.Operation;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.scheduler.RunQueue;
+import io.actd.testkit.check.Operation;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -23,10 +23,10 @@ public final class KvClient {
     private final int number;
     private final List<Machine> machines;
     private final Recorder recorder;
-    private final Liveness liveness;
+    private final LivenessChecker liveness;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final Calls calls;
+    private final SimulatedRpc calls;
     private final Workload workload;
     private final Pace pace;
     private int server;
@@ -38,7 +38,7 @@ public final class KvClient {
             int number,
             List<Machine> machines,
             Recorder recorder,
-            Liveness liveness,
+            LivenessChecker liveness,
             RunQueue queue,
             SplittableRandom random,
             Workload.Mix mix,
@@ -50,7 +50,7 @@ public final class KvClient {
         this.queue = queue;
         this.random = random;
         this.pace = pace;
-        this.calls = Calls.of("c" + number, queue, random.split());
+        this.calls = SimulatedRpc.of("c" + number, queue, random.split());
         this.workload = new Workload(number, mix, random.split());
         this.server = random.nextInt(machines.size());
     }
@@ -82,7 +82,7 @@ public final class KvClient {
             asking = false;
             recorder.ended(number, machine.name(), request, begun, answer);
             liveness.ended(machine, begun, answer);
-            if (answer instanceof Answer.Ok ok) workload.saw(Operation.revision(ok.response()));
+            if (answer instanceof CallResult.Ok ok) workload.saw(Operation.revision(ok.response()));
             else server = random.nextInt(machines.size());
             start();
         });

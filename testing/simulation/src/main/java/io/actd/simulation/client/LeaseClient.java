@@ -44,7 +44,7 @@ public final class LeaseClient {
             List<Machine> machines,
             Recorder recorder,
             RunQueue queue,
-            HeldLease.Limits limits,
+            LeaseResponseChecker.Limits limits,
             LongSupplier calmSince,
             Consumer<String> violated) {
         /** @param drift largest error of clocks, e.g. 0.01 for one percent */
@@ -57,7 +57,7 @@ public final class LeaseClient {
                 long checkpointNanos,
                 LongSupplier calmSince,
                 Consumer<String> violated) {
-            var limits = new HeldLease.Limits(1 + drift, 1 - drift, electionTimeoutNanos, checkpointNanos);
+            var limits = new LeaseResponseChecker.Limits(1 + drift, 1 - drift, electionTimeoutNanos, checkpointNanos);
             return new Surroundings(machines, recorder, queue, limits, calmSince, violated);
         }
     }
@@ -65,18 +65,18 @@ public final class LeaseClient {
     private final int number;
     private final Surroundings around;
     private final SplittableRandom random;
-    private final Calls calls;
+    private final SimulatedRpc calls;
     private int granted;
     private int renewalsLeft;
     private boolean stopped;
-    private @Nullable HeldLease held;
+    private @Nullable LeaseResponseChecker held;
 
     /** @param number distinguishes its operations and keys from those of other clients */
     public LeaseClient(int number, Surroundings around, SplittableRandom random) {
         this.number = number;
         this.around = around;
         this.random = random;
-        this.calls = Calls.of("l" + number, around.queue(), random.split());
+        this.calls = SimulatedRpc.of("l" + number, around.queue(), random.split());
     }
 
     /** Begins. */
@@ -110,7 +110,7 @@ public final class LeaseClient {
 
     @FunctionalInterface
     private interface AnswerAt {
-        void take(Answer answer, long callNanos, long returnNanos);
+        void take(CallResult answer, long callNanos, long returnNanos);
     }
 
     private void check(String wrong) {
@@ -127,9 +127,9 @@ public final class LeaseClient {
         var request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
         ask(request, (answer, call, end) -> {
-            if (answer instanceof Answer.Ok ok && ok.response() instanceof LeaseGrantResponse response) {
+            if (answer instanceof CallResult.Ok ok && ok.response() instanceof LeaseGrantResponse response) {
                 var key = "lease/" + number + "." + granted;
-                var lease = new HeldLease(id, key, response.getTTL(), around.limits(), call, end);
+                var lease = new LeaseResponseChecker(id, key, response.getTTL(), around.limits(), call, end);
                 around.recorder().mayExpire(id);
                 held = lease;
                 renewalsLeft = random.nextInt(MOST_RENEWALS + 1);
@@ -140,14 +140,14 @@ public final class LeaseClient {
         });
     }
 
-    private void attach(HeldLease lease) {
+    private void attach(LeaseResponseChecker lease) {
         put(lease, lease.key(), () -> {
             if (random.nextInt(3) == 0) put(lease, "k/" + (char) ('a' + random.nextInt(12)), () -> hold(lease));
             else hold(lease);
         });
     }
 
-    private void put(HeldLease lease, String key, Runnable next) {
+    private void put(LeaseResponseChecker lease, String key, Runnable next) {
         var request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(
@@ -161,20 +161,20 @@ public final class LeaseClient {
     }
 
     /** Checks that the lease stays gone: a keep-alive must not renew it, and no key can be attached to it. */
-    private void afterItsEnd(HeldLease lease) {
+    private void afterItsEnd(LeaseResponseChecker lease) {
         keepAlive(lease, () -> {
             if (random.nextInt(3) == 0) put(lease, lease.key(), this::end);
             else end();
         });
     }
 
-    private static boolean isNotFound(Answer answer) {
-        return answer instanceof Answer.Refused refused && refused.refusal().code() == 5;
+    private static boolean isNotFound(CallResult answer) {
+        return answer instanceof CallResult.Refused refused && refused.refusal().code() == 5;
     }
 
     // ---- keeping it
 
-    private void hold(HeldLease lease) {
+    private void hold(LeaseResponseChecker lease) {
         if (lease.isGone()) afterItsEnd(lease);
         else if (stopped || renewalsLeft-- <= 0) letGo(lease);
         else {
@@ -186,10 +186,10 @@ public final class LeaseClient {
         }
     }
 
-    private void keepAlive(HeldLease lease, Runnable next) {
+    private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
         ask(request, (answer, call, end) -> {
-            if (answer instanceof Answer.Ok ok && ok.response() instanceof LeaseKeepAliveResponse response)
+            if (answer instanceof CallResult.Ok ok && ok.response() instanceof LeaseKeepAliveResponse response)
                 check(response.getTTL() > 0 ? lease.renewed(call, end) : lease.seenGone(end));
             else lease.tried(call + LONGEST_ON_ITS_WAY_NANOS);
             after(random.nextLong(AGAIN_NANOS), next);
@@ -198,7 +198,7 @@ public final class LeaseClient {
 
     // ---- letting it go
 
-    private void letGo(HeldLease lease) {
+    private void letGo(LeaseResponseChecker lease) {
         boolean hurries = stopped && isLong(lease);
         if (!hurries && random.nextInt(4) != 0) {
             lookUntilGone(lease);
@@ -206,7 +206,7 @@ public final class LeaseClient {
         }
         lease.revoke();
         ask(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (answer, call, end) -> {
-            if (answer instanceof Answer.Ok || isNotFound(answer)) {
+            if (answer instanceof CallResult.Ok || isNotFound(answer)) {
                 check(lease.seenGone(end));
                 afterItsEnd(lease);
             } else if (isLong(lease)) {
@@ -217,7 +217,7 @@ public final class LeaseClient {
         });
     }
 
-    private void lookUntilGone(HeldLease lease) {
+    private void lookUntilGone(LeaseResponseChecker lease) {
         after(
                 random.nextLong(LOOK_NANOS),
                 () -> look(lease, () -> {
@@ -228,12 +228,12 @@ public final class LeaseClient {
     }
 
     /** Whether its life is too long to wait for at the end of the simulation. */
-    private static boolean isLong(HeldLease lease) {
+    private static boolean isLong(LeaseResponseChecker lease) {
         return lease.ttlNanos() > 10_000_000_000L;
     }
 
     /** Asks for the lease's remaining life or for its key. A missing key means nothing, because it may never have been put. */
-    private void look(HeldLease lease, Runnable next) {
+    private void look(LeaseResponseChecker lease, Runnable next) {
         boolean life = random.nextBoolean();
         Message request = life
                 ? LeaseTimeToLiveRequest.newBuilder().setID(lease.id()).build()
@@ -241,12 +241,12 @@ public final class LeaseClient {
                         .setKey(ByteString.copyFromUtf8(lease.key()))
                         .build();
         ask(request, (answer, call, end) -> {
-            if (answer instanceof Answer.Ok ok) saw(lease, ok.response(), call, end);
+            if (answer instanceof CallResult.Ok ok) saw(lease, ok.response(), call, end);
             next.run();
         });
     }
 
-    private void saw(HeldLease lease, Message response, long call, long end) {
+    private void saw(LeaseResponseChecker lease, Message response, long call, long end) {
         long calmSince = around.calmSince().getAsLong();
         if (response instanceof LeaseTimeToLiveResponse left) {
             if (left.getTTL() < 0) {

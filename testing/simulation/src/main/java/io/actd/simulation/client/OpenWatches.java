@@ -21,16 +21,16 @@ final class OpenWatches {
     /** The id of answers that concern no watch or all watches (spec W-8, W-23). */
     private static final long NO_ID = -1;
 
-    private record Asked(Watching watching, long id) {}
+    private record Asked(WatchState watching, long id) {}
 
     private final Deque<Asked> asked = new ArrayDeque<>();
-    private final Map<Long, Watching> open = new LinkedHashMap<>();
+    private final Map<Long, WatchState> open = new LinkedHashMap<>();
     private final List<Long> cancelled = new ArrayList<>(); // ids, once for each request
-    private List<Watching> closed = new ArrayList<>();
+    private List<WatchState> closed = new ArrayList<>();
     private long lastAssigned = -1;
 
     /** Creates the request for a new watch with that id. Requests must be sent in the order of these calls. */
-    WatchRequest create(Watching watching, long id) {
+    WatchRequest create(WatchState watching, long id) {
         asked.add(new Asked(watching, id));
         return WatchRequest.newBuilder()
                 .setCreateRequest(watching.create().setWatchId(id))
@@ -51,7 +51,7 @@ final class OpenWatches {
     }
 
     /** The watches that were refused or cancelled since the last call; their client may create them again. */
-    List<Watching> takeClosed() {
+    List<WatchState> takeClosed() {
         var taken = closed;
         closed = new ArrayList<>();
         return taken;

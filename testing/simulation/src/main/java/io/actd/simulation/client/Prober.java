@@ -16,7 +16,7 @@ public final class Prober {
     private final PutRequest put;
     private final Recorder recorder;
     private final RunQueue queue;
-    private final Calls calls;
+    private final SimulatedRpc calls;
     private int attempts;
     private boolean succeeded;
 
@@ -27,7 +27,7 @@ public final class Prober {
         this.put = put;
         this.recorder = recorder;
         this.queue = queue;
-        this.calls = Calls.of("p-" + machine.name(), queue, random);
+        this.calls = SimulatedRpc.of("p-" + machine.name(), queue, random);
     }
 
     public void start() {
@@ -37,7 +37,7 @@ public final class Prober {
         long begun = queue.now();
         calls.call(machine, request, PATIENCE_NANOS, answer -> {
             recorder.ended(number, machine.name(), request, begun, answer);
-            succeeded = answer instanceof Answer.Ok;
+            succeeded = answer instanceof CallResult.Ok;
             if (!succeeded) calls.process().after(PAUSE_NANOS, "again", this::start);
         });
     }

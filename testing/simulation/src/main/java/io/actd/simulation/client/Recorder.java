@@ -1,14 +1,14 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.testkit.check.History;
-import io.actd.testkit.check.LeaseStory;
-import io.actd.testkit.check.Operation;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.simulation.scheduler.RunQueue;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.LeaseHistory;
+import io.actd.testkit.check.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class Recorder {
     private final RunQueue queue;
     private final List<Operation> operations = new ArrayList<>();
     private final List<History.Watch> watches = new ArrayList<>();
-    private final List<LeaseStory> leases = new ArrayList<>();
+    private final List<LeaseHistory> leases = new ArrayList<>();
     private final Set<Long> mayExpire = new HashSet<>();
     private long answered;
 
@@ -31,13 +31,13 @@ public final class Recorder {
     }
 
     /** As {@link #ended}, but requests about leases are only traced, because their answers say nothing about the store. */
-    void told(int client, String server, Message request, long callNanos, Answer answer) {
+    void told(int client, String server, Message request, long callNanos, CallResult answer) {
         if (request instanceof PutRequest || request instanceof RangeRequest || request instanceof LeaseRevokeRequest)
             ended(client, server, request, callNanos, answer);
         else trace(client, request, answer);
     }
 
-    void ended(int client, String server, Message request, long callNanos, Answer answer) {
+    void ended(int client, String server, Message request, long callNanos, CallResult answer) {
         var outcome = outcome(answer);
         long end = outcome instanceof Operation.Unknown ? Long.MAX_VALUE : queue.now();
         operations.add(new Operation(client, server, request, callNanos, end, outcome));
@@ -45,9 +45,9 @@ public final class Recorder {
         trace(client, request, answer);
     }
 
-    private void trace(int client, Message request, Answer answer) {
+    private void trace(int client, Message request, CallResult answer) {
         trace(queue, "c" + client, request);
-        if (answer instanceof Answer.Ok ok) trace(queue, "c" + client, ok.response());
+        if (answer instanceof CallResult.Ok ok) trace(queue, "c" + client, ok.response());
         else queue.trace().event(queue.now(), "c" + client, "-> " + answer);
     }
 
@@ -59,16 +59,16 @@ public final class Recorder {
     }
 
     /** True if a member has told the outcome of the call. */
-    static boolean isKnown(Answer answer) {
-        return answer != Answer.NotSent.INSTANCE && !(outcome(answer) instanceof Operation.Unknown);
+    static boolean isKnown(CallResult answer) {
+        return answer != CallResult.NotSent.INSTANCE && !(outcome(answer) instanceof Operation.Unknown);
     }
 
-    private static Operation.Outcome outcome(Answer answer) {
+    private static Operation.Outcome outcome(CallResult answer) {
         return switch (answer) {
-            case Answer.Ok ok -> new Operation.Answered(ok.response());
-            case Answer.NotSent notSent -> new Operation.Refused("not sent");
-            case Answer.Unknown unknown -> new Operation.Unknown();
-            case Answer.Refused refused ->
+            case CallResult.Ok ok -> new Operation.Answered(ok.response());
+            case CallResult.NotSent notSent -> new Operation.Refused("not sent");
+            case CallResult.Unknown unknown -> new Operation.Unknown();
+            case CallResult.Refused refused ->
                 NOT_EXECUTED.contains(refused.refusal().code())
                         ? new Operation.Refused(refused.refusal().text())
                         : new Operation.Unknown();
@@ -89,7 +89,7 @@ public final class Recorder {
         watches.add(watch);
     }
 
-    void held(LeaseStory story) {
+    void held(LeaseHistory story) {
         leases.add(story);
     }
 
@@ -111,7 +111,7 @@ public final class Recorder {
     }
 
     /** The leases that clients no longer hold. */
-    public List<LeaseStory> leases() {
+    public List<LeaseHistory> leases() {
         return leases;
     }
 

@@ -31,7 +31,7 @@ public final class WatchClient {
             .build();
 
     private final String name;
-    private final List<Watching> watchings;
+    private final List<WatchState> watchings;
     private final List<Machine> machines;
     private final RunQueue queue;
     private final SplittableRandom random;
@@ -49,7 +49,7 @@ public final class WatchClient {
      */
     public WatchClient(
             String name,
-            List<Watching> watchings,
+            List<WatchState> watchings,
             long slownessNanos,
             List<Machine> machines,
             RunQueue queue,
@@ -83,11 +83,11 @@ public final class WatchClient {
         stopped = true;
         var open = connection;
         if (open != null) open.end();
-        watchings.forEach(Watching::end);
+        watchings.forEach(WatchState::end);
     }
 
     /** The watches that have not received all their changes of this log. */
-    List<Watching> lacking(List<Event> log) {
+    List<WatchState> lacking(List<Event> log) {
         return watchings.stream().filter(watching -> watching.lacks(log)).toList();
     }
 
@@ -114,7 +114,7 @@ public final class WatchClient {
         });
     }
 
-    private void create(WatchConnection on, Watching watching) {
+    private void create(WatchConnection on, WatchState watching) {
         if (on.isOver()) return;
         long id = random.nextBoolean() ? OpenWatches.ANY_ID : 1 + random.nextInt(OWN_IDS);
         on.send(watches.create(watching, id));

@@ -1,13 +1,13 @@
 package io.actd.simulation.client;
 
-import io.actd.protocol.Refusal;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchResponseSink;
+import io.actd.actors.watch.WatchStream;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.scheduler.VirtualProcess;
-import io.actd.actors.watch.WatchHub;
-import io.actd.actors.watch.WatchOutlet;
-import io.actd.actors.watch.WatchStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One Watch RPC to one member. Requests arrive in order, and answers are read in order, until it breaks or the client ends it.
  */
-final class WatchConnection implements WatchOutlet {
+final class WatchConnection implements WatchResponseSink {
     /** Longer than any pause, and longer than the end of a member takes. */
     private static final long LONGEST_STOP_NANOS = 10_000_000_000L;
 
@@ -106,7 +106,7 @@ final class WatchConnection implements WatchOutlet {
 
     /** The member ends the stream by itself. It may do so only if it is about to end, or can not read its disk. */
     @Override
-    public void fail(Refusal refusal) {
+    public void fail(EtcdError refusal) {
         broken();
         var serving = server;
         if (serving == null || machine.diskHasFailed(refusal.text())) return;

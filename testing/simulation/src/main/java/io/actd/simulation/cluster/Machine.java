@@ -1,30 +1,30 @@
 package io.actd.simulation.cluster;
 
-import io.actd.persistence.backend.SplitBackend;
 import io.actd.actors.api.MemberMetrics;
-import io.actd.persistence.environment.Clock;
-import io.actd.persistence.environment.Environment;
-import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.environment.Memory;
-import io.actd.persistence.environment.Memory.Holder;
-import io.actd.persistence.identity.DiskIdentity;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.JoinMessage;
 import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
-import io.actd.actors.member.MemberParts;
-import io.actd.actors.member.Storage;
-import io.actd.raft.MemoryLost;
-import io.actd.simulation.scheduler.JournalTap;
+import io.actd.actors.member.MemberDependencies;
+import io.actd.actors.member.StorageSettings;
+import io.actd.persistence.backend.SplitBackend;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.persistence.testkit.SimulatedDisk.Operation;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.raft.LogRollbackException;
+import io.actd.simulation.scheduler.ObservedJournal;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.SimulatedSystem;
 import io.actd.simulation.scheduler.VirtualProcess;
-import io.actd.persistence.testkit.SimulatedDisk;
-import io.actd.persistence.testkit.SimulatedDisk.Operation;
-import io.actd.persistence.wal.Wal;
-import io.actd.persistence.wal.WalDamaged;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class Machine {
 
     private static final long WAL_SEGMENT_BYTES = 32 << 10;
 
-    private static final Storage STORAGE = new Storage(
+    private static final StorageSettings STORAGE = new StorageSettings(
             (directory, environment) -> SplitBackend.open(
                     directory, path -> FileBackend.open(path, environment.disk()), environment.failpoints()),
             WAL_SEGMENT_BYTES);
@@ -91,7 +91,7 @@ public final class Machine {
         void forgets(Machine machine);
 
         /** The reader that gets all batches which this machine's next process recovers and writes. */
-        JournalTap.Reader reader(Machine machine);
+        ObservedJournal.Reader reader(Machine machine);
 
         /** An operation of its disk failed. */
         void diskFailed(Machine machine, Operation operation, Path path);
@@ -107,7 +107,7 @@ public final class Machine {
         final CompletableFuture<MemberApi> ready = new CompletableFuture<>();
         /** Set until the member has a log. */
         @Nullable
-        Arriving arriving;
+        BootstrappingProcess arriving;
 
         Life(VirtualProcess process) {
             this.process = process;
@@ -121,11 +121,11 @@ public final class Machine {
     private final SimulatedNetwork network;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final HardDisk disk;
+    private final FaultyDisk disk;
     private final Owner owner;
     private final Set<Runnable> onEnd = new LinkedHashSet<>();
     private final Map<String, Trap> traps = new HashMap<>();
-    private final Arriving.Others others;
+    private final BootstrappingProcess.Others others;
     /** The configuration from its command line. */
     private MemberConfig flags;
 
@@ -160,7 +160,7 @@ public final class Machine {
         this.name = name;
         this.config = config;
         this.flags = config;
-        this.others = new Arriving.Others() {
+        this.others = new BootstrappingProcess.Others() {
             @Override
             public List<Machine> all() {
                 return neighbours;
@@ -175,7 +175,7 @@ public final class Machine {
         this.queue = queue;
         this.random = random;
         this.owner = owner;
-        this.disk = new HardDisk(name, queue, random, (operation, path) -> owner.diskFailed(this, operation, path));
+        this.disk = new FaultyDisk(name, queue, random, (operation, path) -> owner.diskFailed(this, operation, path));
     }
 
     public String name() {
@@ -186,7 +186,7 @@ public final class Machine {
         return config;
     }
 
-    public HardDisk disk() {
+    public FaultyDisk disk() {
         return disk;
     }
 
@@ -285,15 +285,15 @@ public final class Machine {
      */
     public @Nullable VirtualProcess startCopy() {
         if (life == null || !life.opened.isDone()) return null;
-        var copied = new HardDisk(name + "'", queue, random.split(), (operation, path) -> {});
+        var copied = new FaultyDisk(name + "'", queue, random.split(), (operation, path) -> {});
         copied.put(disk.image());
         var process = new VirtualProcess(name + "'", queue, clockRate);
         var environment =
                 new Environment(clock(process), copied.of(process), random.split(), new Failpoints(), memory());
         process.soon("start", () -> {
-            var parts = new MemberParts(environment, STORAGE, network.elsewhere(process), MemberMetrics.NONE);
+            var parts = new MemberDependencies(environment, STORAGE, network.elsewhere(process), MemberMetrics.NONE);
             var guardian = Member.create(restarted(environment), parts, api -> {}, new CompletableFuture<>());
-            SimulatedSystem.create(process, guardian, JournalTap.NOBODY);
+            SimulatedSystem.create(process, guardian, ObservedJournal.NOBODY);
         });
         return process;
     }
@@ -336,7 +336,7 @@ public final class Machine {
     public boolean diskHasFailed(String reason) {
         if (disk.failures() == failuresAtStart) return false;
         return queue.now() - disk.lastFailureNanos() <= MOMENT_NANOS
-                || reason.contains(DiskWeather.ERROR)
+                || reason.contains(DiskFaults.ERROR)
                 || reason.contains(SimulatedDisk.FULL);
     }
 
@@ -446,7 +446,7 @@ public final class Machine {
             return;
         }
         var identity = DiskIdentity.of(environment, flags.walDir());
-        var arriving = new Arriving(
+        var arriving = new BootstrappingProcess(
                 this,
                 flags,
                 born.process,
@@ -466,7 +466,7 @@ public final class Machine {
     private MemberConfig restarted(Environment environment) {
         try {
             return joining(flags, Wal.owner(environment.disk(), flags.walDir()).memberId(), List.of());
-        } catch (WalDamaged unreadable) {
+        } catch (CorruptWalException unreadable) {
             return config;
         }
     }
@@ -487,7 +487,7 @@ public final class Machine {
         config = member;
         owner.starts(this);
         if (watchesPlace) watchPlace(born);
-        var parts = new MemberParts(environment, STORAGE, network.of(born.process), MemberMetrics.NONE);
+        var parts = new MemberDependencies(environment, STORAGE, network.of(born.process), MemberMetrics.NONE);
         var guardian = Member.create(
                 config,
                 parts,
@@ -508,8 +508,8 @@ public final class Machine {
     }
 
     /** Allows only a little log in memory, so that peers often need entries from disk. */
-    private Memory memory() {
-        return Memory.ofHeap(1 << 30).withLimit(Holder.LOG, config.catchupEntries() * BYTES_OF_AN_ENTRY / 2);
+    private MemoryBudgets memory() {
+        return MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.LOG, config.catchupEntries() * BYTES_OF_AN_ENTRY / 2);
     }
 
     private Clock clock(VirtualProcess process) {
@@ -596,7 +596,8 @@ public final class Machine {
     }
 
     private static boolean isForMemoryLost(@Nullable Throwable failure) {
-        for (var cause = failure; cause != null; cause = cause.getCause()) if (cause instanceof MemoryLost) return true;
+        for (var cause = failure; cause != null; cause = cause.getCause())
+            if (cause instanceof LogRollbackException) return true;
         return false;
     }
 

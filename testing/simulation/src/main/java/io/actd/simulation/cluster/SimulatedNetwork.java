@@ -48,7 +48,7 @@ public final class SimulatedNetwork {
     private final Map<Link, Integer> cuts = new HashMap<>();
     private final Map<Link, Long> cutOff = new HashMap<>();
     /** In the order of their begins, so that the order of random choices is always the same. */
-    private final List<Front> fronts = new ArrayList<>();
+    private final List<NetworkFaultWindow> fronts = new ArrayList<>();
 
     private long delivered;
     private long lost;
@@ -78,13 +78,13 @@ public final class SimulatedNetwork {
     }
 
     /** Begins bad weather on some links. A link may have several: each affects messages independently, and delays add up. */
-    public Front comesUp(NetworkWeather weather, Predicate<Link> where) {
-        var front = new Front(weather, where, random);
+    public NetworkFaultWindow comesUp(NetworkFaults weather, Predicate<Link> where) {
+        var front = new NetworkFaultWindow(weather, where, random);
         fronts.add(front);
         return front;
     }
 
-    public void passes(Front front) {
+    public void passes(NetworkFaultWindow front) {
         fronts.remove(front);
     }
 
@@ -132,12 +132,12 @@ public final class SimulatedNetwork {
             boolean known = members == null || members.contains(message.to());
             if (!known) return;
             var over = frontsOver(message);
-            if (isCut(message) || any(over, Front::loses)) {
+            if (isCut(message) || any(over, NetworkFaultWindow::loses)) {
                 lost++;
                 return;
             }
             post(message, over);
-            if (mayComeTwice(message) && any(over, Front::repeats)) post(message, over);
+            if (mayComeTwice(message) && any(over, NetworkFaultWindow::repeats)) post(message, over);
         }
 
         @Override
@@ -159,13 +159,13 @@ public final class SimulatedNetwork {
         return !(message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.ForwardedProposal);
     }
 
-    private List<Front> frontsOver(PeerMessage message) {
+    private List<NetworkFaultWindow> frontsOver(PeerMessage message) {
         var link = new Link(message.from(), message.to());
         return fronts.stream().filter(front -> front.liesOn(link)).toList();
     }
 
     /** Whether any of the fronts affects the message. It asks all of them, because each counts its messages. */
-    private static boolean any(List<Front> fronts, Predicate<Front> does) {
+    private static boolean any(List<NetworkFaultWindow> fronts, Predicate<NetworkFaultWindow> does) {
         boolean any = false;
         for (var front : fronts) any |= does.test(front);
         return any;
@@ -178,12 +178,12 @@ public final class SimulatedNetwork {
         return true;
     }
 
-    private void post(PeerMessage message, List<Front> over) {
+    private void post(PeerMessage message, List<NetworkFaultWindow> over) {
         var link = new Link(message.from(), message.to());
         long usual = USUAL_NANOS / 2 + random.nextLong(USUAL_NANOS);
-        long slow = over.stream().mapToLong(Front::delayNanos).sum();
+        long slow = over.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
         long arrival = queue.now() + usual + slow;
-        if (!any(over, Front::letsOvertake)) {
+        if (!any(over, NetworkFaultWindow::letsOvertake)) {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link, 0L));
             lastArrival.put(link, arrival);
         }

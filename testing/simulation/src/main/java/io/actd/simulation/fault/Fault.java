@@ -58,9 +58,9 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
         SPLIT_ONE_WAY,
         /** Members receive messages only from their two neighbours; if the argument is odd, only from the one before. */
         RING,
-        /** On {@link Reach some links}, this number of a thousand messages are lost; some come twice or overtake others. */
+        /** On {@link AffectedLinks some links}, this number of a thousand messages are lost; some come twice or overtake others. */
         LOSSY,
-        /** Messages on {@link Reach some links} take up to this number of milliseconds longer. */
+        /** Messages on {@link AffectedLinks some links} take up to this number of milliseconds longer. */
         SLOW_NET,
         /** The leader hands leadership to the machine. Counts when the machine leads. */
         MOVE_LEADER,

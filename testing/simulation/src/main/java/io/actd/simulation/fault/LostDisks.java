@@ -1,6 +1,6 @@
 package io.actd.simulation.fault;
 
-import io.actd.simulation.check.Calm;
+import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.cluster.Machine.End;
 import io.actd.simulation.scheduler.RunQueue;
@@ -18,11 +18,16 @@ public final class LostDisks {
 
     private final List<Machine> machines;
     private final MemberChanges changes;
-    private final Repairs repairs;
-    private final Calm calm;
+    private final DiskCorruptions repairs;
+    private final StabilityTracker calm;
     private final VirtualProcess process;
 
-    public LostDisks(List<Machine> machines, MemberChanges changes, Repairs repairs, RunQueue queue, Calm calm) {
+    public LostDisks(
+            List<Machine> machines,
+            MemberChanges changes,
+            DiskCorruptions repairs,
+            RunQueue queue,
+            StabilityTracker calm) {
         this.machines = machines;
         this.changes = changes;
         this.repairs = repairs;

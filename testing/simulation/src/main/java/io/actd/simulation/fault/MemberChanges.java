@@ -4,7 +4,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.api.Member;
-import io.actd.simulation.check.Calm;
+import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.cluster.Machine.End;
 import io.actd.simulation.scheduler.RunQueue;
@@ -26,12 +26,12 @@ public final class MemberChanges {
 
     private final List<Machine> machines;
     private final SplittableRandom random;
-    private final Calm calm;
+    private final StabilityTracker calm;
     private final VirtualProcess process;
     private long nextId = FIRST_NEW_ID;
     private boolean busy;
 
-    public MemberChanges(List<Machine> machines, RunQueue queue, SplittableRandom random, Calm calm) {
+    public MemberChanges(List<Machine> machines, RunQueue queue, SplittableRandom random, StabilityTracker calm) {
         this.machines = machines;
         this.random = random;
         this.calm = calm;

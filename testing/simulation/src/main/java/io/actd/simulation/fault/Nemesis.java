@@ -1,10 +1,10 @@
 package io.actd.simulation.fault;
 
 import io.actd.protocol.Outcome;
-import io.actd.simulation.check.Calm;
+import io.actd.simulation.check.StabilityTracker;
 import io.actd.simulation.cluster.Machine;
 import io.actd.simulation.cluster.Machine.End;
-import io.actd.simulation.cluster.NetworkWeather;
+import io.actd.simulation.cluster.NetworkFaults;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
@@ -61,9 +61,9 @@ public final class Nemesis {
     private final List<Machine> machines;
     private final SimulatedNetwork network;
     private final RunQueue queue;
-    private final Calm calm;
+    private final StabilityTracker calm;
     private final MemberChanges changes;
-    private final Repairs repairs;
+    private final DiskCorruptions repairs;
     private final LostDisks lostDisks;
     private final VirtualProcess process;
     private final Map<Fault.Kind, Integer> happened = new EnumMap<>(Fault.Kind.class);
@@ -77,9 +77,9 @@ public final class Nemesis {
             List<Machine> machines,
             SimulatedNetwork network,
             RunQueue queue,
-            Calm calm,
+            StabilityTracker calm,
             MemberChanges changes,
-            Repairs repairs,
+            DiskCorruptions repairs,
             LostDisks lostDisks) {
         this.calm = calm;
         this.changes = changes;
@@ -178,9 +178,12 @@ public final class Nemesis {
                     case CLOCK_DRIFT -> drift(machine, fault.argument());
                     case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, CUT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
                         cut(fault, machine);
-                    case LOSSY -> weather(fault, machine, new NetworkWeather(0, Reach.strength(fault), 50, 200));
+                    case LOSSY -> weather(fault, machine, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
                     case SLOW_NET ->
-                        weather(fault, machine, new NetworkWeather(Reach.strength(fault) * 1_000_000L, 0, 0, 50));
+                        weather(
+                                fault,
+                                machine,
+                                new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
                     case MOVE_LEADER -> moveLeader(machine, fault);
                     case MEMBER_LEAVES -> later(() -> changes.leave(machine, () -> count(fault)));
                     case MEMBER_JOINS -> later(() -> changes.join(fault.argument() % 2 == 0, () -> count(fault)));
@@ -369,8 +372,8 @@ public final class Nemesis {
         return undoAfter(fault, lost, () -> links.forEach(network::mend));
     }
 
-    private boolean weather(Fault fault, Machine hit, NetworkWeather weather) {
-        var front = network.comesUp(weather, Reach.of(fault).links(hit, machines));
+    private boolean weather(Fault fault, Machine hit, NetworkFaults weather) {
+        var front = network.comesUp(weather, AffectedLinks.of(fault).links(hit, machines));
         return undoAfter(fault, front::hits, () -> network.passes(front));
     }
 

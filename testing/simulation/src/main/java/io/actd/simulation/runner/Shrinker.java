@@ -1,7 +1,7 @@
 package io.actd.simulation.runner;
 
-import io.actd.simulation.Cut;
 import io.actd.simulation.Plan;
+import io.actd.simulation.PlanSubset;
 import io.actd.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public final class Shrinker {
      * @param what the promise that it breaks
      * @param runs number of simulations that were needed to find it
      */
-    public record Shrunk(Plan plan, Cut cut, String what, int runs) {
+    public record Shrunk(Plan plan, PlanSubset cut, String what, int runs) {
         /** The command that runs it. */
         public String command() {
             return plan.command() + " " + cut.arguments();
@@ -37,18 +37,18 @@ public final class Shrinker {
     private final Plan plan;
     private final int draws;
     private final int mostRuns;
-    private final Consumer<Cut> progress;
+    private final Consumer<PlanSubset> progress;
     private String rule = "";
     private String what = "";
-    private Cut best;
+    private PlanSubset best;
     private int runs;
 
-    private Shrinker(Plan plan, int draws, int mostRuns, Consumer<Cut> progress) {
+    private Shrinker(Plan plan, int draws, int mostRuns, Consumer<PlanSubset> progress) {
         this.plan = plan;
         this.draws = draws;
         this.mostRuns = mostRuns;
         this.progress = progress;
-        this.best = Cut.none(plan);
+        this.best = PlanSubset.none(plan);
     }
 
     /**
@@ -57,12 +57,12 @@ public final class Shrinker {
      * @param draws number of seeds with which each cut is tried
      * @param progress gets each smaller cut that still fails
      */
-    public static Optional<Shrunk> shrink(Plan plan, int draws, Consumer<Cut> progress) {
+    public static Optional<Shrunk> shrink(Plan plan, int draws, Consumer<PlanSubset> progress) {
         return shrink(plan, draws, MOST_RUNS, progress);
     }
 
     /** Shrinks a plan, but stops after {@code mostRuns} simulations. */
-    static Optional<Shrunk> shrink(Plan plan, int draws, int mostRuns, Consumer<Cut> progress) {
+    static Optional<Shrunk> shrink(Plan plan, int draws, int mostRuns, Consumer<PlanSubset> progress) {
         return new Shrinker(plan, draws, mostRuns, progress).run();
     }
 
@@ -113,7 +113,7 @@ public final class Shrinker {
         }
     }
 
-    private boolean stillFails(Cut cut) {
+    private boolean stillFails(PlanSubset cut) {
         for (int draw = 0; draw < draws && runs < mostRuns; draw++) {
             var tried = cut.withDraw(draw == 0 ? cut.draw() : plan.seed() + draw);
             for (var violation : violations(tried)) {
@@ -127,7 +127,7 @@ public final class Shrinker {
         return false;
     }
 
-    private List<String> violations(Cut cut) {
+    private List<String> violations(PlanSubset cut) {
         runs++;
         try {
             return Simulation.run(plan.cut(cut)).violations();

@@ -1,18 +1,18 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.PlanBuilder.LEADER;
+import static io.actd.simulation.scenario.PlanBuilder.NEXT;
+import static io.actd.simulation.scenario.PlanBuilder.NEXT_BUT_ONE;
+import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
+import static io.actd.simulation.scenario.PlanBuilder.dies;
 import static io.actd.simulation.scenario.Scenario.Need.death;
 import static io.actd.simulation.scenario.Scenario.Need.fault;
 import static io.actd.simulation.scenario.Scenario.Need.moment;
-import static io.actd.simulation.scenario.Script.LEADER;
-import static io.actd.simulation.scenario.Script.NEXT;
-import static io.actd.simulation.scenario.Script.NEXT_BUT_ONE;
-import static io.actd.simulation.scenario.Script.SOMEBODY;
-import static io.actd.simulation.scenario.Script.dies;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Script.Step;
+import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
 /** Scenarios in which acknowledged writes could be lost, or members could differ (list D of the faults). */
@@ -58,7 +58,7 @@ final class DurabilityScenarios {
                                 .rounds(3_000, dies(0, SOMEBODY, "compaction-before-finish", false))
                                 .rounds(5_000, dies(0, SOMEBODY, "backend-after-flush", false)),
                         death("compaction-before-finish"),
-                        moment(Moment.COMPACTED)),
+                        moment(CoverageEvent.COMPACTED)),
                 Scenario.of(
                         "D4",
                         "a store is installed while space is reclaimed",
@@ -67,30 +67,30 @@ final class DurabilityScenarios {
                                 .compactsEvery(300)
                                 .shortLog()
                                 .rounds(6_000, new Step(0, Kind.ISOLATE, SOMEBODY, 4_000)),
-                        moment(Moment.STORE_INSTALLED),
-                        moment(Moment.COMPACTED)),
+                        moment(CoverageEvent.STORE_INSTALLED),
+                        moment(CoverageEvent.COMPACTED)),
                 Scenario.of(
                         "D5",
                         "transactions whose last operation fails",
                         3,
                         script ->
                                 script.clients(4, Mix.DOOMED_TXNS, 30).rounds(4_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.TXN_REFUSED),
+                        moment(CoverageEvent.TXN_REFUSED),
                         fault(Kind.KILL)),
                 Scenario.of(
                         "D6",
                         "transactions read the past of members that compacted more or less",
                         3,
                         script -> script.compactsEvery(300).rounds(3_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.COMPACTED),
-                        moment(Moment.TXN_REFUSED)),
+                        moment(CoverageEvent.COMPACTED),
+                        moment(CoverageEvent.TXN_REFUSED)),
                 Scenario.of(
                         "D7",
                         "leases with negative ids, among others",
                         3,
                         script -> script.leases(8).rounds(6_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.LEASE_EXPIRED),
-                        moment(Moment.LEASE_REVOKED)),
+                        moment(CoverageEvent.LEASE_EXPIRED),
+                        moment(CoverageEvent.LEASE_REVOKED)),
                 Scenario.of(
                         "D8",
                         "restarts with grants and revocations at the end of the log",
@@ -99,7 +99,7 @@ final class DurabilityScenarios {
                                 .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY))
                                 .rounds(4_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
                         fault(Kind.KILL),
-                        moment(Moment.LEASE_REVOKED)),
+                        moment(CoverageEvent.LEASE_REVOKED)),
                 Scenario.of(
                         "D9",
                         "who was sent the store leads, and knows the leases",
@@ -111,16 +111,16 @@ final class DurabilityScenarios {
                                         6_000,
                                         new Step(0, Kind.ISOLATE, SOMEBODY, 3_000),
                                         new Step(4_000, Kind.MOVE_LEADER, SOMEBODY)),
-                        moment(Moment.STORE_INSTALLED),
+                        moment(CoverageEvent.STORE_INSTALLED),
                         fault(Kind.MOVE_LEADER),
-                        moment(Moment.LEASE_EXPIRED)),
+                        moment(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "D10",
                         "keys are put, deleted and read faster than anything is flushed",
                         3,
                         script -> script.clients(6, Mix.USUAL, 4).pauses(50).lasts(10),
-                        moment(Moment.READ_ANSWERED),
-                        moment(Moment.SERIALIZABLE_READ_ANSWERED)),
+                        moment(CoverageEvent.READ_ANSWERED),
+                        moment(CoverageEvent.SERIALIZABLE_READ_ANSWERED)),
                 Scenario.of(
                         "D11",
                         "killed between two batches of a compaction",
@@ -196,7 +196,7 @@ final class DurabilityScenarios {
                                         new Step(1_500, Kind.MOVE_LEADER, NEXT),
                                         new Step(2_000, Kind.MOVE_LEADER, NEXT_BUT_ONE),
                                         dies(1_500, SOMEBODY, "copy-after-complete", true)),
-                        moment(Moment.STORE_INSTALLED),
+                        moment(CoverageEvent.STORE_INSTALLED),
                         death("wal-after-mark"),
                         death("copy-after-complete")),
                 Scenario.of(
@@ -212,8 +212,8 @@ final class DurabilityScenarios {
                                         new Step(1_200, Kind.MOVE_LEADER, NEXT),
                                         new Step(1_800, Kind.MOVE_LEADER, NEXT_BUT_ONE),
                                         new Step(2_400, Kind.MOVE_LEADER, NEXT)),
-                        moment(Moment.STORE_INSTALLED),
-                        moment(Moment.LEADER_CHANGED)),
+                        moment(CoverageEvent.STORE_INSTALLED),
+                        moment(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "D20",
                         "a disk is full for a while",
@@ -227,7 +227,7 @@ final class DurabilityScenarios {
                         script -> script.clients(4, Mix.DOOMED_TXNS, 30)
                                 .leases(4)
                                 .rounds(3_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
-                        moment(Moment.TXN_REFUSED),
+                        moment(CoverageEvent.TXN_REFUSED),
                         fault(Kind.POWER_LOSS)),
                 Scenario.of(
                         "C1",
@@ -242,8 +242,8 @@ final class DurabilityScenarios {
                                         new Step(500, Kind.KILL, SOMEBODY),
                                         new Step(1_400, Kind.KILL, SOMEBODY),
                                         new Step(2_300, Kind.KILL, SOMEBODY)),
-                        moment(Moment.ANSWER_LOST),
-                        moment(Moment.LEADER_CHANGED)),
+                        moment(CoverageEvent.ANSWER_LOST),
+                        moment(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "replaced-entries",
                         "a leader writes what nobody else has, is deposed, and dies before its store has what came instead"
@@ -255,7 +255,7 @@ final class DurabilityScenarios {
                                         new Step(0, Kind.MOVE_LEADER, SOMEBODY),
                                         new Step(600, Kind.ISOLATE, SOMEBODY, 2_000),
                                         dies(1_200, SOMEBODY, "backend-before-flush", false)),
-                        moment(Moment.ENTRIES_REPLACED),
+                        moment(CoverageEvent.ENTRIES_REPLACED),
                         death("backend-before-flush")));
     }
 }

@@ -1,15 +1,15 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
+import static io.actd.simulation.scenario.PlanBuilder.LEADER;
+import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
 import static io.actd.simulation.scenario.Scenario.Need.fault;
 import static io.actd.simulation.scenario.Scenario.Need.moment;
-import static io.actd.simulation.scenario.Script.ALL_LINKS;
-import static io.actd.simulation.scenario.Script.LEADER;
-import static io.actd.simulation.scenario.Script.SOMEBODY;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Script.Step;
+import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
 /** Scenarios in which a lease could end too early or too late (list L of the faults). */
@@ -29,30 +29,30 @@ final class LeaseScenarios {
                                         new Step(500, Kind.PAUSE, LEADER, 2_500)),
                         fault(Kind.PAUSE),
                         fault(Kind.SLOW_DISK),
-                        moment(Moment.LEADER_CHANGED),
-                        moment(Moment.LEASE_EXPIRED)),
+                        moment(CoverageEvent.LEADER_CHANGED),
+                        moment(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L2",
                         "leases over one change of the leader after another",
                         3,
                         script -> script.leases(8).lasts(80).rounds(2_500, new Step(0, Kind.MOVE_LEADER, SOMEBODY)),
                         fault(Kind.MOVE_LEADER),
-                        moment(Moment.LEASE_RENEWED),
-                        moment(Moment.LEASE_EXPIRED)),
+                        moment(CoverageEvent.LEASE_RENEWED),
+                        moment(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L3",
                         "leases are renewed after their end, on any member",
                         3,
                         script -> script.leases(10).rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 200)),
-                        moment(Moment.LEASE_REVOKED),
-                        moment(Moment.LEASE_EXPIRED)),
+                        moment(CoverageEvent.LEASE_REVOKED),
+                        moment(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L4",
                         "the life of leases is asked for while the leader changes",
                         3,
                         script -> script.leases(8).rounds(4_000, new Step(0, Kind.KILL, LEADER)),
-                        moment(Moment.LEADER_CHANGED),
-                        moment(Moment.LEASE_RENEWED)),
+                        moment(CoverageEvent.LEADER_CHANGED),
+                        moment(CoverageEvent.LEASE_RENEWED)),
                 Scenario.of(
                         "L5",
                         "leases are renewed right after their grant on members that hear late of it",
@@ -60,7 +60,7 @@ final class LeaseScenarios {
                         script -> script.leases(10)
                                 .rounds(3_000, new Step(0, Kind.SLOW_DISK, SOMEBODY, 2_000, 500))
                                 .rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 100)),
-                        moment(Moment.LEASE_RENEWED),
+                        moment(CoverageEvent.LEASE_RENEWED),
                         fault(Kind.SLOW_DISK)),
                 Scenario.of(
                         "L8",
@@ -70,8 +70,8 @@ final class LeaseScenarios {
                                 .late(20)
                                 .rounds(600, new Step(0, Kind.MOVE_LEADER, SOMEBODY))
                                 .rounds(8_000, new Step(0, Kind.ISOLATE, LEADER, 2_000)),
-                        moment(Moment.LEASE_REVOKED),
-                        moment(Moment.LEASE_EXPIRED),
+                        moment(CoverageEvent.LEASE_REVOKED),
+                        moment(CoverageEvent.LEASE_EXPIRED),
                         fault(Kind.MOVE_LEADER)),
                 Scenario.of(
                         "L9",
@@ -80,7 +80,7 @@ final class LeaseScenarios {
                         script -> script.clients(2, Mix.USUAL, 20)
                                 .leases(40)
                                 .rounds(10_000, new Step(0, Kind.KILL, LEADER)),
-                        moment(Moment.LEASE_EXPIRED),
-                        moment(Moment.LEADER_CHANGED)));
+                        moment(CoverageEvent.LEASE_EXPIRED),
+                        moment(CoverageEvent.LEADER_CHANGED)));
     }
 }

@@ -1,15 +1,15 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
+import static io.actd.simulation.scenario.PlanBuilder.LEADER;
+import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
 import static io.actd.simulation.scenario.Scenario.Need.fault;
 import static io.actd.simulation.scenario.Scenario.Need.moment;
-import static io.actd.simulation.scenario.Script.ALL_LINKS;
-import static io.actd.simulation.scenario.Script.LEADER;
-import static io.actd.simulation.scenario.Script.SOMEBODY;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Script.Step;
+import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
 /** Scenarios in which members join, leave or lose their disks (list M of the faults). */
@@ -55,7 +55,7 @@ final class MemberScenarios {
                                         new Step(6_000, Kind.KILL, SOMEBODY))
                                 .rounds(6_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
                         fault(Kind.MEMBER_REPLACED),
-                        moment(Moment.STORE_INSTALLED)),
+                        moment(CoverageEvent.STORE_INSTALLED)),
                 Scenario.of(
                         "M10",
                         "one grows to three through learners",

@@ -1,15 +1,15 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
+import static io.actd.simulation.scenario.PlanBuilder.LEADER;
+import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
 import static io.actd.simulation.scenario.Scenario.Need.fault;
 import static io.actd.simulation.scenario.Scenario.Need.moment;
-import static io.actd.simulation.scenario.Script.ALL_LINKS;
-import static io.actd.simulation.scenario.Script.LEADER;
-import static io.actd.simulation.scenario.Script.SOMEBODY;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Script.Step;
+import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
 /** Scenarios in which a linearizable read could return an old state (list R of the faults). */
@@ -29,8 +29,8 @@ final class ReadScenarios {
                                         new Step(500, Kind.PAUSE, LEADER, 2_500)),
                         fault(Kind.PAUSE),
                         fault(Kind.LOSSY),
-                        moment(Moment.LEADER_CHANGED),
-                        moment(Moment.READ_ANSWERED)),
+                        moment(CoverageEvent.LEADER_CHANGED),
+                        moment(CoverageEvent.READ_ANSWERED)),
                 Scenario.of(
                         "R2",
                         "leadership changes while reads are under way",
@@ -39,7 +39,7 @@ final class ReadScenarios {
                                 .rounds(800, new Step(0, Kind.MOVE_LEADER, SOMEBODY))
                                 .rounds(5_000, new Step(0, Kind.ISOLATE, LEADER, 2_000)),
                         fault(Kind.MOVE_LEADER),
-                        moment(Moment.READ_ANSWERED)),
+                        moment(CoverageEvent.READ_ANSWERED)),
                 Scenario.of(
                         "R3",
                         "a new leader is asked before it has committed anything",
@@ -52,15 +52,15 @@ final class ReadScenarios {
                                         new Step(0, Kind.SLOW_DISK, 2, 3_000, 300),
                                         new Step(500, Kind.KILL, LEADER)),
                         fault(Kind.SLOW_DISK),
-                        moment(Moment.LEADER_CHANGED),
-                        moment(Moment.READ_ANSWERED)),
+                        moment(CoverageEvent.LEADER_CHANGED),
+                        moment(CoverageEvent.READ_ANSWERED)),
                 Scenario.of(
                         "slow-leader",
                         "a leader's disk takes seconds for each sync, those of the others do not",
                         3,
                         script -> script.leases(4).rounds(8_000, new Step(0, Kind.SLOW_DISK, LEADER, 5_000, 4_000)),
                         fault(Kind.SLOW_DISK),
-                        moment(Moment.LEADER_CHANGED)),
+                        moment(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "slow-disks",
                         "the disks of all take seconds for each sync, so nobody would lead better",
@@ -80,7 +80,7 @@ final class ReadScenarios {
                                 .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY))
                                 .rounds(3_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
                         fault(Kind.POWER_LOSS),
-                        moment(Moment.READ_ANSWERED),
-                        moment(Moment.SERIALIZABLE_READ_ANSWERED)));
+                        moment(CoverageEvent.READ_ANSWERED),
+                        moment(CoverageEvent.SERIALIZABLE_READ_ANSWERED)));
     }
 }

@@ -1,13 +1,13 @@
 package io.actd.simulation.scenario;
 
+import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
 import static io.actd.simulation.scenario.Scenario.Need.fault;
 import static io.actd.simulation.scenario.Scenario.Need.moment;
-import static io.actd.simulation.scenario.Script.SOMEBODY;
 
-import io.actd.simulation.check.Moment;
+import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
 import io.actd.simulation.fault.Fault.Kind;
-import io.actd.simulation.scenario.Script.Step;
+import io.actd.simulation.scenario.PlanBuilder.Step;
 import java.util.List;
 
 /** Scenarios in which a watch could lose, repeat or invent changes (list W of the faults). */
@@ -26,8 +26,8 @@ final class WatchScenarios {
                                 .watches(5)
                                 .shortLog()
                                 .rounds(6_000, new Step(0, Kind.ISOLATE, SOMEBODY, 4_000)),
-                        moment(Moment.STORE_INSTALLED),
-                        moment(Moment.PROGRESS_TOLD)),
+                        moment(CoverageEvent.STORE_INSTALLED),
+                        moment(CoverageEvent.PROGRESS_TOLD)),
                 Scenario.of(
                         "W2",
                         "watches that begin in the future, on members that are sent the store",
@@ -36,8 +36,8 @@ final class WatchScenarios {
                                 .watches(5)
                                 .shortLog()
                                 .rounds(6_000, new Step(0, Kind.ISOLATE, SOMEBODY, 4_000)),
-                        moment(Moment.STORE_INSTALLED),
-                        moment(Moment.WATCH_BEGUN_AHEAD)),
+                        moment(CoverageEvent.STORE_INSTALLED),
+                        moment(CoverageEvent.WATCH_BEGUN_AHEAD)),
                 Scenario.of(
                         "W3",
                         "watches that ask how far they have come while they read history",
@@ -47,8 +47,8 @@ final class WatchScenarios {
                                 .late(30)
                                 .compactsEvery(NEVER)
                                 .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.PROGRESS_TOLD),
-                        moment(Moment.WATCH_READ_HISTORY)),
+                        moment(CoverageEvent.PROGRESS_TOLD),
+                        moment(CoverageEvent.WATCH_READ_HISTORY)),
                 Scenario.of(
                         "W4",
                         "compaction overtakes watches that read slowly",
@@ -57,7 +57,7 @@ final class WatchScenarios {
                                 .watches(5)
                                 .compactsEvery(400)
                                 .rounds(4_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.WATCH_OVERTAKEN)),
+                        moment(CoverageEvent.WATCH_OVERTAKEN)),
                 Scenario.of(
                         "W5",
                         "compaction exactly at a deletion that watches have yet to be told of",
@@ -66,8 +66,8 @@ final class WatchScenarios {
                                 .watches(5)
                                 .compactsEvery(300)
                                 .rounds(3_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.COMPACTED_AT_A_DELETION),
-                        moment(Moment.WATCH_RESUMED)),
+                        moment(CoverageEvent.COMPACTED_AT_A_DELETION),
+                        moment(CoverageEvent.WATCH_RESUMED)),
                 Scenario.of(
                         "W6",
                         "watches begin at the compacted revision, which deleted a key",
@@ -76,15 +76,15 @@ final class WatchScenarios {
                                 .watches(7)
                                 .compactsEvery(150)
                                 .rounds(1_500, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.COMPACTED_AT_A_DELETION),
-                        moment(Moment.WATCH_OVERTAKEN)),
+                        moment(CoverageEvent.COMPACTED_AT_A_DELETION),
+                        moment(CoverageEvent.WATCH_OVERTAKEN)),
                 Scenario.of(
                         "W7",
                         "watches with filters begin again and again on other members",
                         3,
                         script -> script.watches(7).rounds(1_500, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(Moment.WATCH_RESUMED),
-                        moment(Moment.WATCH_READ_HISTORY)),
+                        moment(CoverageEvent.WATCH_RESUMED),
+                        moment(CoverageEvent.WATCH_READ_HISTORY)),
                 Scenario.of(
                         "W10",
                         "watches of a store in which hardly anything happens",
@@ -93,7 +93,7 @@ final class WatchScenarios {
                                 .pauses(20_000)
                                 .leases(0)
                                 .rounds(20_000, new Step(0, Kind.MOVE_LEADER, SOMEBODY)),
-                        moment(Moment.PROGRESS_TOLD)),
+                        moment(CoverageEvent.PROGRESS_TOLD)),
                 Scenario.of(
                         "W13",
                         "watches go on behind the last revision they had, through any break",
@@ -105,7 +105,7 @@ final class WatchScenarios {
                                 .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY))
                                 .rounds(4_000, new Step(0, Kind.PAUSE, SOMEBODY, 1_500)),
                         fault(Kind.KILL),
-                        moment(Moment.WATCH_RESUMED),
-                        moment(Moment.WATCH_READ_HISTORY)));
+                        moment(CoverageEvent.WATCH_RESUMED),
+                        moment(CoverageEvent.WATCH_READ_HISTORY)));
     }
 }

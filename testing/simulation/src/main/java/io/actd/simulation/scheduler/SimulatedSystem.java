@@ -42,8 +42,9 @@ public final class SimulatedSystem {
      *
      * @param reader gets all batches that its log recovers and writes
      */
-    public static <T> ActorSystem<T> create(VirtualProcess process, Behavior<T> guardian, JournalTap.Reader reader) {
-        var setup = SETUP.withSetup(new JournalTap.ReaderSetup(reader));
+    public static <T> ActorSystem<T> create(
+            VirtualProcess process, Behavior<T> guardian, ObservedJournal.Reader reader) {
+        var setup = SETUP.withSetup(new ObservedJournal.ReaderSetup(reader));
         return process.start(() -> ActorSystem.create(guardian, "actd", setup));
     }
 
@@ -88,7 +89,7 @@ public final class SimulatedSystem {
                           event-adapter-bindings."%s" = tap
                         }
                         """.formatted(
-                                VirtualScheduler.class.getName(), JournalTap.class.getName(), WalBatch.class.getName()))
+                        VirtualScheduler.class.getName(), ObservedJournal.class.getName(), WalBatch.class.getName()))
                 .withFallback(ConfigFactory.load());
         return withRunQueue(small(all).root()).toConfig();
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Runs the tests with real processes in rounds, and adds their counts to the {@link Proof}.
+ * Runs the tests with real processes in rounds, and adds their counts to the {@link SoakReport}.
  *
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
@@ -41,11 +41,11 @@ final class RealProcesses {
 
     /** The stories in which the storage engine matters. */
     private static final String OF_ENGINES =
-            "CrashIT,PowerLostIT,PowerLostAloneIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
+            "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
     private final Path project;
     private final Path target;
-    private final Proof proof;
+    private final SoakReport proof;
     private final Duration patience;
 
     /** @param project the project's directory */
@@ -58,7 +58,7 @@ final class RealProcesses {
         this.project = project;
         this.patience = patience;
         this.target = project.resolve("multi-jvm-tests").resolve("target");
-        this.proof = new Proof(project);
+        this.proof = new SoakReport(project);
     }
 
     /** Packages the product, then runs rounds for that time; true if nothing failed. */
@@ -120,8 +120,8 @@ final class RealProcesses {
         for (var command : round.commands(logs))
             if (!succeeds(command, logs.resolve("output.log"))) failed.add(command);
         var counts = countsSince(before);
-        if (!failed.isEmpty()) counts.putIfAbsent(Proof.FAILED, 1L); // the build failed, or the round was ended
-        proof.add(Proof.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
+        if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round was ended
+        proof.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
                 round.seed(), round.stories().size(), round.scale(), (System.nanoTime() - begun) / 1e9, counts);

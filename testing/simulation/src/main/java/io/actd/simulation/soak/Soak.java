@@ -1,13 +1,13 @@
 package io.actd.simulation.soak;
 
-import io.actd.simulation.Flaw;
-import io.actd.simulation.LogDamage;
+import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
-import io.actd.simulation.runner.Campaign;
-import io.actd.simulation.runner.FailurePrinter;
-import io.actd.simulation.runner.Tally;
+import io.actd.simulation.WalCorruptionCheck;
 import io.actd.simulation.fault.Fault.Kind;
+import io.actd.simulation.runner.FailurePrinter;
+import io.actd.simulation.runner.RunSummary;
+import io.actd.simulation.runner.SimulationRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -51,7 +51,7 @@ public final class Soak implements Callable<Integer> {
     private static final int LOG_BYTES = 64 << 10;
     private static final long MOST_BATCH_NANOS = 600_000_000_000L;
 
-    private final Proof proof = new Proof(Path.of(""));
+    private final SoakReport proof = new SoakReport(Path.of(""));
     private final Clock clock = Clock.systemUTC();
     private final FailurePrinter failures = new FailurePrinter(System.out::println);
 
@@ -115,9 +115,9 @@ public final class Soak implements Callable<Integer> {
 
     private boolean seesLyingDisks() {
         var plans = LongStream.range(seed, seed + CONTROL_SEEDS)
-                .mapToObj(s -> plan(s).with(Flaw.LYING_DISKS))
+                .mapToObj(s -> plan(s).with(InjectedBug.LYING_DISKS))
                 .iterator();
-        var tally = Campaign.run(plans, threads, false, failure -> {});
+        var tally = SimulationRunner.run(plans, threads, false, failure -> {});
         long seen = tally.lossesFoundOut();
         System.out.printf(
                 "control: of %d clusters on disks that lie %d lost something, %d of these were found out%n",
@@ -128,7 +128,7 @@ public final class Soak implements Callable<Integer> {
     /** Without identities, an empty disk votes for a leader that lacks what the lost disk had acknowledged. */
     private boolean seesLostIdentities() {
         var found = LongStream.range(seed, seed + IDENTITY_SEEDS)
-                .mapToObj(s -> Plan.mixed(s, 3).with(Flaw.NO_IDENTITIES))
+                .mapToObj(s -> Plan.mixed(s, 3).with(InjectedBug.NO_IDENTITIES))
                 .filter(plan -> Simulation.run(plan).violations().stream()
                         .anyMatch(violation -> !violation.startsWith("LIVENESS")))
                 .findFirst();
@@ -137,7 +137,7 @@ public final class Soak implements Callable<Integer> {
     }
 
     private boolean damageALog() throws IOException {
-        var damage = new LogDamage(seed, LOG_BYTES);
+        var damage = new WalCorruptionCheck(seed, LOG_BYTES);
         var flips = damage.flips();
         var cuts = damage.cuts();
         System.out.printf(
@@ -146,13 +146,13 @@ public final class Soak implements Callable<Integer> {
         flips.problems().forEach(System.out::println);
         cuts.problems().forEach(System.out::println);
         proof.add(
-                Proof.Environment.SIMULATED,
+                SoakReport.Environment.SIMULATED,
                 Map.of(
                         "bits flipped in logs and stores",
                         flips.detected() + flips.harmless(),
                         "logs cut",
                         cuts.tried(),
-                        Proof.FAILED,
+                        SoakReport.FAILED,
                         (long) flips.problems().size() + cuts.problems().size()),
                 "seed " + seed);
         return flips.problems().isEmpty() && cuts.problems().isEmpty();
@@ -168,16 +168,16 @@ public final class Soak implements Callable<Integer> {
     private boolean batch(long endNanos) throws IOException {
         long begun = System.nanoTime();
         long first = seed;
-        Tally tally = Campaign.run(until(endNanos), threads, false, failures);
+        RunSummary tally = SimulationRunner.run(until(endNanos), threads, false, failures);
         System.out.println(first + " to " + (seed - 1) + ": " + tally.summary((System.nanoTime() - begun) / 1e9));
-        proof.add(Proof.Environment.SIMULATED, counts(tally), "seeds " + first + " to " + (seed - 1));
+        proof.add(SoakReport.Environment.SIMULATED, counts(tally), "seeds " + first + " to " + (seed - 1));
         return tally.failures().isEmpty();
     }
 
-    private static Map<String, Long> counts(Tally tally) {
+    private static Map<String, Long> counts(RunSummary tally) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(Proof.RUNS, tally.seeds());
-        counts.put(Proof.FAILED, (long) tally.failures().size());
+        counts.put(SoakReport.RUNS, tally.seeds());
+        counts.put(SoakReport.FAILED, (long) tally.failures().size());
         counts.put("hours", tally.virtualSeconds() / 3600);
         counts.put("power lost", tally.powerLosses());
         counts.put("power lost everywhere", tally.faults(Kind.POWER_LOSS_OF_ALL));

@@ -2,13 +2,13 @@ package io.actd.simulation.check;
 
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.peer.PeerMessage;
+import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.HardState;
 import io.actd.raft.Message;
 import io.actd.raft.Payload;
-import io.actd.persistence.wal.WalBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simple model of three members that keep Raft's promises, with elections, appends, commits and restarts one at a time. It
- * reports each step to {@link RaftPromises}, as real members do. With a {@link Flaw}, one member breaks a promise once.
+ * reports each step to {@link RaftInvariants}, as real members do. With a {@link Flaw}, one member breaks a promise once.
  */
 final class SimulatedGroup {
     /** A mistake of a member, with the promise that it breaks. */
@@ -79,7 +79,7 @@ final class SimulatedGroup {
     private static final int STEPS = 120;
 
     private final SplittableRandom random;
-    private final RaftPromises promises;
+    private final RaftInvariants promises;
     private final @Nullable Flaw flaw;
     private final int flawFrom;
     private final List<String> rules = new ArrayList<>();
@@ -94,7 +94,7 @@ final class SimulatedGroup {
         this.flaw = flaw;
         this.flawFrom = random.nextInt(STEPS / 2);
         this.promises =
-                new RaftPromises(List.of(), leader -> {}, what -> rules.add(what.substring(0, what.indexOf(' '))));
+                new RaftInvariants(List.of(), leader -> {}, what -> rules.add(what.substring(0, what.indexOf(' '))));
     }
 
     /**

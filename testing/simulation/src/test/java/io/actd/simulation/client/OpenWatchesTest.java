@@ -8,7 +8,7 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.simulation.client.Watching.Wanted;
+import io.actd.simulation.client.WatchState.Wanted;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
 import java.util.List;
@@ -21,11 +21,11 @@ class OpenWatchesTest {
 
     private final Recorder recorder = new Recorder(new RunQueue(new SplittableRandom(1), new Trace(null)));
     private final OpenWatches watches = new OpenWatches();
-    private final Watching one = watching(1);
-    private final Watching other = watching(9);
+    private final WatchState one = watching(1);
+    private final WatchState other = watching(9);
 
-    private Watching watching(long from) {
-        return new Watching(new Wanted(KEY, ByteString.EMPTY, true, true, false), from, recorder);
+    private WatchState watching(long from) {
+        return new WatchState(new Wanted(KEY, ByteString.EMPTY, true, true, false), from, recorder);
     }
 
     private static WatchResponse.Builder answer(long id, long revision) {
@@ -148,8 +148,8 @@ class OpenWatchesTest {
 
     @Test
     void watch_lacksNothingThatIsFilteredOutOrOfAnotherRange() {
-        var deletes = new Watching(new Wanted(KEY, ByteString.EMPTY, false, true, false), 1, recorder);
-        var elsewhere = new Watching(
+        var deletes = new WatchState(new Wanted(KEY, ByteString.EMPTY, false, true, false), 1, recorder);
+        var elsewhere = new WatchState(
                 new Wanted(ByteString.copyFromUtf8("l"), ByteString.EMPTY, true, true, false), 1, recorder);
         var log = List.of(event(0, 7).getEvents(0));
         assertEquals(List.of(false, false), List.of(deletes.lacks(log), elsewhere.lacks(log)));

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests network faults on the links of two members. */
 class SimulatedNetworkTest {
-    private static final NetworkWeather LOSES_ALL = new NetworkWeather(0, 1000, 0, 0);
-    private static final NetworkWeather REPEATS_ALL = new NetworkWeather(0, 0, 1000, 0);
-    private static final NetworkWeather SLOW = new NetworkWeather(1_000_000, 0, 0, 0);
-    private static final NetworkWeather SLOW_BY_A_SECOND = new NetworkWeather(1_000_000_000, 0, 0, 0);
+    private static final NetworkFaults LOSES_ALL = new NetworkFaults(0, 1000, 0, 0);
+    private static final NetworkFaults REPEATS_ALL = new NetworkFaults(0, 0, 1000, 0);
+    private static final NetworkFaults SLOW = new NetworkFaults(1_000_000, 0, 0, 0);
+    private static final NetworkFaults SLOW_BY_A_SECOND = new NetworkFaults(1_000_000_000, 0, 0, 0);
     private static final Link THERE = new Link(1, 2);
 
     private final SplittableRandom random = new SplittableRandom(1);

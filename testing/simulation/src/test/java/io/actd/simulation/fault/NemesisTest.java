@@ -100,20 +100,20 @@ class NemesisTest {
     @Tag("soak")
     @Test
     void weather_counts_ifItHitMessagesOfItsOwnLinks() {
-        var ofTheSecond = new Fault(AT, Kind.SLOW_NET, 1, LONG, new Reach(1).with(100));
-        var ofTheFourth = new Fault(AT, Kind.SLOW_NET, 3, LONG, new Reach(1).with(100));
-        var toTheFourth = new Fault(AT, Kind.LOSSY, 1, LONG, new Reach(3).with(500));
+        var ofTheSecond = new Fault(AT, Kind.SLOW_NET, 1, LONG, new AffectedLinks(1).with(100));
+        var ofTheFourth = new Fault(AT, Kind.SLOW_NET, 3, LONG, new AffectedLinks(1).with(100));
+        var toTheFourth = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(3).with(500));
         assertEquals(Map.of(Kind.SLOW_NET, 1), counted(ofTheSecond, ofTheFourth, toTheFourth));
-        var everywhere = new Fault(AT, Kind.LOSSY, 3, LONG, new Reach(0).with(500));
-        var toTheThird = new Fault(AT, Kind.LOSSY, 1, LONG, new Reach(2).with(500));
+        var everywhere = new Fault(AT, Kind.LOSSY, 3, LONG, new AffectedLinks(0).with(500));
+        var toTheThird = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(2).with(500));
         assertEquals(Map.of(Kind.LOSSY, 2), counted(everywhere, toTheThird));
     }
 
     @Tag("soak")
     @Test
     void weathersThatOverlap_areFeltOnTheirOwn_andPassOnTheirOwn() {
-        var brief = new Fault(AT, Kind.LOSSY, 0, 1, new Reach(0).with(500));
-        var lasting = new Fault(AT, Kind.LOSSY, 0, LONG, new Reach(0).with(500));
+        var brief = new Fault(AT, Kind.LOSSY, 0, 1, new AffectedLinks(0).with(500));
+        var lasting = new Fault(AT, Kind.LOSSY, 0, LONG, new AffectedLinks(0).with(500));
         assertEquals(Map.of(Kind.LOSSY, 1), counted(lasting, brief));
     }
 
@@ -128,7 +128,7 @@ class NemesisTest {
         var joins = plan.faults().stream()
                 .filter(fault -> fault.kind() == Kind.MEMBER_JOINS)
                 .toList();
-        var report = Simulation.run(plan.withFaults(Faults.growth(new SplittableRandom(1), 4, plan.load())));
+        var report = Simulation.run(plan.withFaults(FaultGenerator.growth(new SplittableRandom(1), 4, plan.load())));
         assertTrue(joins.size() >= 4, joins.toString());
         assertEquals(List.of(), report.violations());
         assertEquals(Map.of(Kind.MEMBER_JOINS, 4), report.faults());
@@ -215,7 +215,7 @@ class NemesisTest {
     @Test
     void seeds_oneOfFour_hitAMinority_byAllThatAMajorityBears() {
         var drawn = LongStream.range(0, 4000)
-                .mapToObj(seed -> Faults.ofMinority(new SplittableRandom(seed), 5, Duration.ZERO))
+                .mapToObj(seed -> FaultGenerator.ofMinority(new SplittableRandom(seed), 5, Duration.ZERO))
                 .filter(faults -> !faults.isEmpty())
                 .toList();
         assertEquals(1000, drawn.size(), 100);
@@ -223,6 +223,6 @@ class NemesisTest {
         assertEquals(
                 10,
                 drawn.stream().flatMap(List::stream).map(Fault::kind).distinct().count());
-        assertEquals(List.of(), Faults.ofMinority(new SplittableRandom(1), 2, Duration.ZERO));
+        assertEquals(List.of(), FaultGenerator.ofMinority(new SplittableRandom(1), 2, Duration.ZERO));
     }
 }

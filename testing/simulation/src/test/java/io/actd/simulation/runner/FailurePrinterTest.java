@@ -3,7 +3,7 @@ package io.actd.simulation.runner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.simulation.Flaw;
+import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class FailurePrinterTest {
     /** Plans that fail because their disks do not sync. */
     private static List<Plan> failing() {
         return LongStream.rangeClosed(1, 100)
-                .mapToObj(seed -> Plan.mixed(seed, 1).with(Flaw.LYING_DISKS))
+                .mapToObj(seed -> Plan.mixed(seed, 1).with(InjectedBug.LYING_DISKS))
                 .filter(plan ->
                         plan.faults().size() >= 5 && !Simulation.run(plan).ok())
                 .limit(2)
@@ -35,7 +35,7 @@ class FailurePrinterTest {
     @Test
     void firstFailure_isMadeSmaller_inSoManyRunsAtMost() {
         var plans = failing();
-        Campaign.run(plans.iterator(), 1, false, printer);
+        SimulationRunner.run(plans.iterator(), 1, false, printer);
         assertEquals(3, lines.size(), lines.toString());
         assertTrue(lines.get(0).startsWith(plans.get(0).command()), lines.get(0));
         assertTrue(lines.get(2).startsWith(plans.get(1).command()), lines.get(2));

@@ -3,7 +3,7 @@ package io.actd.simulation.runner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.simulation.Flaw;
+import io.actd.simulation.InjectedBug;
 import io.actd.simulation.Plan;
 import io.actd.simulation.Simulation;
 import java.util.stream.LongStream;
@@ -18,7 +18,7 @@ class ShrinkerTest {
     @Tag("soak")
     void failingSchedule_shrinksToWhatItTakes() {
         var plan = LongStream.rangeClosed(1, 100)
-                .mapToObj(seed -> Plan.mixed(seed, 3).with(Flaw.LYING_DISKS))
+                .mapToObj(seed -> Plan.mixed(seed, 3).with(InjectedBug.LYING_DISKS))
                 .filter(p -> p.faults().size() >= 10 && !Simulation.run(p).ok())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("lying disks went unnoticed"));

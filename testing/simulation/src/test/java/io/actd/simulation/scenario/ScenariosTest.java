@@ -40,10 +40,10 @@ class ScenariosTest {
     @ParameterizedTest
     @MethodSource("played")
     void story_comesToWhatItIsAbout_andEndsWell(String name) {
-        var performance = Performance.of(Scenarios.named(name), SEEDS);
+        var performance = ScenarioResult.of(Scenarios.named(name), SEEDS);
         // Some scenarios need one more seed to reach all required events.
         if (performance.failures().isEmpty() && !performance.missing().isEmpty())
-            performance = Performance.of(Scenarios.named(name), SEEDS + 1);
+            performance = ScenarioResult.of(Scenarios.named(name), SEEDS + 1);
         var failures = performance.failures().stream().map(Failure::toString).toList();
         assertEquals(List.of(), failures);
         assertEquals(List.of(), performance.missing());

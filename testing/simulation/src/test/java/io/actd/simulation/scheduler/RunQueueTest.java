@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when messages arrive if their sender spends time. */
 class RunQueueTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final JournalTap.Reader NOBODY = new JournalTap.Reader() {
+    private static final ObservedJournal.Reader NOBODY = new ObservedJournal.Reader() {
         @Override
         public void recovers(WalBatch batch) {}
 

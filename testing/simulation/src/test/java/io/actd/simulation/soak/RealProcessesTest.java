@@ -95,7 +95,7 @@ class RealProcessesTest {
     void stories_areAllThereAre() throws IOException {
         var all = new RealProcesses(Path.of("../..")).stories();
         assertTrue(
-                all.containsAll(List.of("JetcdIT", "WalDamageIT", Round.FAILOVER, "LeaderKilledIT", "PowerLostIT")),
+                all.containsAll(List.of("JetcdIT", "WalCorruptionIT", Round.FAILOVER, "LeaderKilledIT", "PowerLostIT")),
                 all.toString());
     }
 }

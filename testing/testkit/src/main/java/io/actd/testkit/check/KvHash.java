@@ -18,7 +18,7 @@ public final class KvHash {
     private KvHash() {}
 
     /** The hash of the model at its newest revision; {@code compacted} is −1 if it never was. */
-    public static int of(KvModel model, long compacted) {
+    public static int of(MvccModel model, long compacted) {
         Set<RevisionKey> keep = compacted == NEVER ? Set.of() : latestPuts(model);
         CRC32C crc = new CRC32C();
         crc.update(new byte[] {'k', 'e', 'y'});
@@ -55,7 +55,7 @@ public final class KvHash {
                 : event.getKv();
     }
 
-    private static Set<RevisionKey> latestPuts(KvModel model) {
+    private static Set<RevisionKey> latestPuts(MvccModel model) {
         Map<ByteString, RevisionKey> latest = new HashMap<>();
         for (long main = 2; main <= model.revision(); main++) {
             List<Event> events = model.events(main);

@@ -1,24 +1,24 @@
 package io.actd.testkit.check;
 
+import io.actd.protocol.mvcc.KeyValue;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
-import io.actd.testkit.check.LeaseStory.Renewal;
-import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.LeaseHistory.Renewal;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Verifies that leases live at least as long as promised, that an ended lease is never renewed, and that no pair has an ended
- * lease (spec L-2, L-4, L-5; faults L1, L3). {@link LatenessChecker} verifies that leases do not live too long.
+ * lease (spec L-2, L-4, L-5; faults L1, L3). {@link LeaseExpiryChecker} verifies that leases do not live too long.
  */
 public final class LeaseChecker {
     private final double fastestClock;
-    private final LeaseEnds ends;
+    private final LeaseRevocations ends;
     private final List<Violation> violations = new ArrayList<>();
 
     private LeaseChecker(History history, double fastestClock) {
         this.fastestClock = fastestClock;
-        this.ends = new LeaseEnds(history);
+        this.ends = new LeaseRevocations(history);
     }
 
     /**
@@ -26,13 +26,13 @@ public final class LeaseChecker {
      *
      * @param fastestClock seconds that the fastest clock of a member counts in a true second
      */
-    public static List<Violation> check(History history, List<LeaseStory> stories, double fastestClock) {
+    public static List<Violation> check(History history, List<LeaseHistory> stories, double fastestClock) {
         LeaseChecker checker = new LeaseChecker(history, fastestClock);
         stories.forEach(checker::check);
         return checker.violations;
     }
 
-    private void check(LeaseStory story) {
+    private void check(LeaseHistory story) {
         long gone = ends.nanos(story);
         long sureNanos = (long) (story.ttlNanos() / fastestClock);
         for (Renewal renewal : story.renewals()) {

@@ -2,14 +2,14 @@ package io.actd.testkit.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.testkit.check.History.Rule;
-import io.actd.testkit.check.History.Violation;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.History.Violation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,16 +24,16 @@ import java.util.TreeMap;
  * Verifies a history by the order of its revisions, instead of searching for an order.
  *
  * <p>The log gives the order of all writes, also of those with unknown outcome, because each put has a unique value. The writes
- * are replayed on a {@link KvModel}; each event, each answer and the real time of each call must fit. This takes O(n log n) plus
+ * are replayed on a {@link MvccModel}; each event, each answer and the real time of each call must fit. This takes O(n log n) plus
  * the time of the model's reads.
  */
 public final class RevisionOrderChecker {
     private static final int ENOUGH = 3;
 
     private final History history;
-    private final KvModel model = new KvModel();
+    private final MvccModel model = new MvccModel();
     private final List<Violation> violations = new ArrayList<>();
-    private final RealTime completed;
+    private final RevisionTimeline completed;
     private final Map<Long, Operation> writeAt = new HashMap<>();
     private final Map<Long, List<Operation>> othersAt = new TreeMap<>();
     private final Map<ByteString, Operation> byValue = new HashMap<>();
@@ -44,7 +44,7 @@ public final class RevisionOrderChecker {
 
     private RevisionOrderChecker(History history) {
         this.history = history;
-        this.completed = RealTime.completed(history);
+        this.completed = RevisionTimeline.completed(history);
     }
 
     /** The violations found, none if the history is linearizable with exactly-once writes; stops at three. */
@@ -74,8 +74,8 @@ public final class RevisionOrderChecker {
                 .forEach(reads -> reads.forEach(read ->
                         report(Rule.NOT_FROM_THE_FUTURE, "log ends at " + model.revision() + ", answered: " + read)));
         checkSessions();
-        RealTime compactions = RealTime.compactionsCalled(history);
-        violations.addAll(RefusalChecker.check(history, completed, compactions));
+        RevisionTimeline compactions = RevisionTimeline.compactionsCalled(history);
+        violations.addAll(RevisionErrorChecker.check(history, completed, compactions));
         history.watches().forEach(watch -> violations.addAll(WatchChecker.check(history.log(), compactions, watch)));
         return violations;
     }
@@ -134,7 +134,7 @@ public final class RevisionOrderChecker {
             return;
         }
         Operation write = writer.get();
-        KvModel.Applied applied = model.evaluate(write.request());
+        MvccModel.Applied applied = model.evaluate(write.request());
         if (!applied.events().equals(events)) {
             report(Rule.RIGHT_EVENTS, revision + ": " + events + " but expected " + applied.events() + " of " + write);
         }
@@ -222,7 +222,7 @@ public final class RevisionOrderChecker {
             return;
         }
         for (Operation read : reads) {
-            KvModel.Applied applied = model.evaluate(read.request());
+            MvccModel.Applied applied = model.evaluate(read.request());
             if (!applied.events().isEmpty()) {
                 report(Rule.NO_LOST_WRITE, "answered without a change at " + revision + ": " + read);
             } else {

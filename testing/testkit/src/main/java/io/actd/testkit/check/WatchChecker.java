@@ -1,11 +1,11 @@
 package io.actd.testkit.check;
 
 import com.google.protobuf.ByteString;
-import io.actd.testkit.check.History.Rule;
-import io.actd.testkit.check.History.Violation;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.History.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ final class WatchChecker {
         }
     }
 
-    static List<Violation> check(List<Event> log, RealTime compactions, History.Watch watch) {
+    static List<Violation> check(List<Event> log, RevisionTimeline compactions, History.Watch watch) {
         WatchChecker checker = new WatchChecker(log, watch);
         for (History.Answer answer : watch.answers()) {
             checker.answered++;

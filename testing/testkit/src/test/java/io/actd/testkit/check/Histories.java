@@ -1,7 +1,7 @@
 package io.actd.testkit.check;
 
 import com.google.protobuf.Message;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -87,7 +87,7 @@ final class Histories {
                 && !operation.isSerializable();
     }
 
-    static Operation refused(Operation operation, Refusal why) {
+    static Operation refused(Operation operation, EtcdError why) {
         return with(operation, new Operation.Refused(why.text()));
     }
 

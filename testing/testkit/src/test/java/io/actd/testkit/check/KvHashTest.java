@@ -1,7 +1,7 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.Examples.delete;
-import static io.actd.testkit.check.Examples.put;
+import static io.actd.testkit.check.HistoryFixtures.delete;
+import static io.actd.testkit.check.HistoryFixtures.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ class KvHashTest {
     /** The test vectors of spec MT-15. */
     @Test
     void hash_isThatOfTheSpecification() {
-        KvModel model = new KvModel();
+        MvccModel model = new MvccModel();
         assertEquals(1084519789L, Integer.toUnsignedLong(KvHash.of(model, -1)));
         model.apply(put("foo", "bar"));
         assertEquals(3305255506L, Integer.toUnsignedLong(KvHash.of(model, -1)));

@@ -1,28 +1,28 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.Examples.answered;
-import static io.actd.testkit.check.Examples.found;
-import static io.actd.testkit.check.Examples.get;
-import static io.actd.testkit.check.Examples.revoke;
-import static io.actd.testkit.check.Examples.revokedAt;
+import static io.actd.testkit.check.HistoryFixtures.answered;
+import static io.actd.testkit.check.HistoryFixtures.found;
+import static io.actd.testkit.check.HistoryFixtures.get;
+import static io.actd.testkit.check.HistoryFixtures.revoke;
+import static io.actd.testkit.check.HistoryFixtures.revokedAt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.actd.protocol.mvcc.Event;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
-import io.actd.testkit.check.LeaseStory.Renewal;
-import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.LeaseHistory.Renewal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Lease 7 lives 100 ns and was granted at 10. Its key is put at revision 2; if it is deleted, then at revision 3. */
 class LeaseCheckerTest {
     private static final Event PUT = put("of 7", 2);
-    private static final Event DELETE = Examples.deleteEvent("of 7", 3);
+    private static final Event DELETE = HistoryFixtures.deleteEvent("of 7", 3);
     private static final List<Renewal> GRANTED = List.of(new Renewal(10, 12));
-    private static final long NEVER = LeaseStory.NEVER;
+    private static final long NEVER = LeaseHistory.NEVER;
 
     private static Event put(String key, long revision) {
-        return Examples.putEvent(Examples.pair(key, "", revision, revision, 1).toBuilder()
+        return HistoryFixtures.putEvent(HistoryFixtures.pair(key, "", revision, revision, 1).toBuilder()
                 .setLease(7)
                 .build());
     }
@@ -31,15 +31,17 @@ class LeaseCheckerTest {
         return answered(get("x"), nanos, nanos + 1, found(revision));
     }
 
-    private static LeaseStory story(List<Renewal> renewals, boolean revoked, long refusedNanos) {
-        return new LeaseStory(7, "of 7", 100, renewals, revoked, renewals.get(0).returnNanos(), refusedNanos, NEVER);
+    private static LeaseHistory story(List<Renewal> renewals, boolean revoked, long refusedNanos) {
+        return new LeaseHistory(
+                7, "of 7", 100, renewals, revoked, renewals.get(0).returnNanos(), refusedNanos, NEVER);
     }
 
-    private static List<Rule> broken(LeaseStory story, List<Event> log, Operation... operations) {
+    private static List<Rule> broken(LeaseHistory story, List<Event> log, Operation... operations) {
         return broken(1, story, log, operations);
     }
 
-    private static List<Rule> broken(double fastestClock, LeaseStory story, List<Event> log, Operation... operations) {
+    private static List<Rule> broken(
+            double fastestClock, LeaseHistory story, List<Event> log, Operation... operations) {
         return LeaseChecker.check(new History(List.of(operations), log, List.of()), List.of(story), fastestClock)
                 .stream()
                 .map(Violation::rule)
@@ -60,7 +62,7 @@ class LeaseCheckerTest {
 
     @Test
     void endBeforeItsTimeByAClockThatIsFast_isForgivenOnlyIfItMayBe() {
-        LeaseStory story = story(GRANTED, false, NEVER);
+        LeaseHistory story = story(GRANTED, false, NEVER);
         assertEquals(List.of(), broken(1.25, story, List.of(PUT, DELETE), seen(3, 95)));
         assertEquals(List.of(Rule.LEASE_NOT_EARLY), broken(1.25, story, List.of(PUT, DELETE), seen(3, 80)));
     }
@@ -110,7 +112,7 @@ class LeaseCheckerTest {
     /** Spec L-4. */
     @Test
     void keyStillThere_thoughSomebodyKnowsOfTheEnd_isLeft() {
-        List<Event> another = List.of(PUT, put("another", 3), Examples.deleteEvent("of 7", 4));
+        List<Event> another = List.of(PUT, put("another", 3), HistoryFixtures.deleteEvent("of 7", 4));
         assertEquals(List.of(Rule.LEASE_LEAVES_NOTHING), broken(story(GRANTED, false, NEVER), another, seen(4, 130)));
         assertEquals(List.of(Rule.LEASE_LEAVES_NOTHING), broken(story(GRANTED, false, 130), List.of(PUT)));
         assertEquals(List.of(), broken(story(GRANTED, false, NEVER), List.of(PUT)));
@@ -119,7 +121,7 @@ class LeaseCheckerTest {
     /** Spec P-2. */
     @Test
     void putOnALeaseThatHasEnded_isFound_evenIfItIsGoneInTheEnd() {
-        List<Event> log = List.of(PUT, DELETE, put("another", 4), Examples.deleteEvent("another", 5));
+        List<Event> log = List.of(PUT, DELETE, put("another", 4), HistoryFixtures.deleteEvent("another", 5));
         assertEquals(List.of(Rule.LEASE_LEAVES_NOTHING), broken(story(GRANTED, false, NEVER), log, seen(5, 130)));
     }
 
@@ -128,8 +130,8 @@ class LeaseCheckerTest {
         List<Event> log = List.of(
                 PUT,
                 put("another", 3),
-                Examples.putEvent(Examples.pair("another", "", 3, 4, 2)),
-                Examples.deleteEvent("of 7", 5));
+                HistoryFixtures.putEvent(HistoryFixtures.pair("another", "", 3, 4, 2)),
+                HistoryFixtures.deleteEvent("of 7", 5));
         assertEquals(List.of(), broken(story(GRANTED, false, NEVER), log, seen(5, 130)));
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.testkit.check;
 
 import com.google.protobuf.Message;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
@@ -11,29 +11,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The whole store with its revisions, as a model for {@link WglChecker}. With it the search checks exactly the same as the
+ * The whole store with its revisions, as a model for {@link LinearizabilityChecker}. With it the search checks exactly the same as the
  * {@link RevisionOrderChecker}, but without the order that the revisions claim. The log counts as the answer to one more
  * call, made after all others.
  */
-final class LogModel implements WglChecker.Model<LogModel.State> {
+final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {
     private static final int MAX_CASES = 100_000;
 
     /** The events of each revision from 2 on. */
     record State(List<List<Event>> revisions) {}
 
     /** Searches for an order of the history's calls; ignores watches. */
-    static WglChecker.Verdict judge(History history) {
+    static LinearizabilityChecker.Verdict judge(History history) {
         List<Operation> calls = new ArrayList<>(history.operations());
         calls.removeIf(operation -> isRefusedForNothingInTheModel(operation) || operation.isSerializable());
         Message log = WatchResponse.newBuilder().addAllEvents(history.log()).build();
         calls.add(
                 Operation.answered(-1, WatchRequest.getDefaultInstance(), Long.MAX_VALUE - 2, Long.MAX_VALUE - 1, log));
-        return new WglChecker<>(new LogModel(), MAX_CASES).check(calls);
+        return new LinearizabilityChecker<>(new LogModel(), MAX_CASES).check(calls);
     }
 
     private static boolean isRefusedForNothingInTheModel(Operation operation) {
         return operation.outcome() instanceof Operation.Refused refused
-                && !refused.why().equals(Refusal.FUTURE_REVISION.text());
+                && !refused.why().equals(EtcdError.FUTURE_REVISION.text());
     }
 
     @Override
@@ -48,14 +48,14 @@ final class LogModel implements WglChecker.Model<LogModel.State> {
             List<Event> all = before.revisions().stream().flatMap(List::stream).toList();
             return all.equals(log.getEventsList()) ? Optional.of(before) : Optional.empty();
         }
-        KvModel model = new KvModel();
+        MvccModel model = new MvccModel();
         before.revisions().forEach(model::append);
-        KvModel.Applied applied = model.evaluate(operation.request());
+        MvccModel.Applied applied = model.evaluate(operation.request());
         boolean fits =
                 switch (operation.outcome()) {
                     case Operation.Answered answer ->
                         withoutIds(answer.response()).equals(applied.response());
-                    case Operation.Refused refused -> applied.equals(KvModel.Applied.REFUSED);
+                    case Operation.Refused refused -> applied.equals(MvccModel.Applied.REFUSED);
                     case Operation.Unknown unknown -> true;
                 };
         if (!fits) {

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.actd.protocol.api.WatchResponse;
 import io.actd.testkit.check.History.Rule;
 import io.actd.testkit.check.History.Violation;
-import io.actd.testkit.check.WglChecker.Verdict;
-import io.actd.protocol.api.WatchResponse;
+import io.actd.testkit.check.LinearizabilityChecker.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,8 @@ class MutantsTest {
             History history = SimulatedHistory.window(seed);
             assertEquals(List.of(), RevisionOrderChecker.check(history), "seed " + seed);
             assertEquals(Verdict.LINEARIZABLE, LogModel.judge(history), "seed " + seed);
-            assertEquals(List.of(), WindowSearch.check(history, 1).failures(), "seed " + seed);
+            assertEquals(
+                    List.of(), WindowedLinearizabilityChecker.check(history, 1).failures(), "seed " + seed);
         }
     }
 
@@ -64,8 +65,9 @@ class MutantsTest {
             if (mutant.isEmpty()) continue;
             Verdict verdict = LogModel.judge(mutant.get());
             if (verdict == Verdict.NOT_LINEARIZABLE) wrong++;
-            boolean searchFails =
-                    !WindowSearch.check(mutant.get(), 1).failures().isEmpty();
+            boolean searchFails = !WindowedLinearizabilityChecker.check(mutant.get(), 1)
+                    .failures()
+                    .isEmpty();
             assertTrue(verdict == Verdict.NOT_LINEARIZABLE || !searchFails, mutation + " of seed " + seed);
             boolean caught = !RevisionOrderChecker.check(mutant.get()).isEmpty();
             assertEquals(
@@ -85,7 +87,12 @@ class MutantsTest {
             Optional<History> mutant = mutation.apply(SimulatedHistory.of(seed), new SplittableRandom(seed));
             if (mutant.isEmpty()) continue;
             wrong++;
-            assertEquals(1, WindowSearch.check(mutant.get(), 10).failures().size(), mutation + " of seed " + seed);
+            assertEquals(
+                    1,
+                    WindowedLinearizabilityChecker.check(mutant.get(), 10)
+                            .failures()
+                            .size(),
+                    mutation + " of seed " + seed);
         }
         caught("window search", wrong, mutation);
     }
@@ -95,7 +102,7 @@ class MutantsTest {
         for (long seed = 0; seed < LONG_HISTORIES; seed++) {
             History history = SimulatedHistory.of(seed);
             assertEquals(List.of(), RevisionOrderChecker.check(history), "seed " + seed);
-            WindowSearch.Result search = WindowSearch.check(history, 10);
+            WindowedLinearizabilityChecker.Result search = WindowedLinearizabilityChecker.check(history, 10);
             assertEquals(List.of(), search.failures(), "seed " + seed);
         }
     }
@@ -154,7 +161,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @EnumSource
-    void untimelyLie_isCaughtByTheNameOfItsPromise(UntimelyMutation mutation) {
+    void untimelyLie_isCaughtByTheNameOfItsPromise(TimingMutation mutation) {
         int wrong = 0;
         for (long seed = 0; seed < LONG_HISTORIES; seed++) {
             Optional<History> mutant = mutation.apply(SimulatedHistory.compacted(seed), new SplittableRandom(seed));
@@ -205,7 +212,7 @@ class MutantsTest {
 
     private static List<Violation> judge(SimulatedLeases.Seen seen) {
         List<Violation> violations = new ArrayList<>(LeaseChecker.check(seen.history(), seen.stories(), 1));
-        violations.addAll(LatenessChecker.check(
+        violations.addAll(LeaseExpiryChecker.check(
                         seen.history(),
                         seen.stories(),
                         Duration.ofNanos(SimulatedLeases.ELECTION_NANOS),

@@ -13,7 +13,7 @@ import static io.actd.testkit.check.Histories.withOperation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.DeleteRangeResponse;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.PutRequest;
@@ -324,7 +324,7 @@ enum Mutation {
                     .map(index -> withOperation(
                             history,
                             index,
-                            Histories.refused(history.operations().get(index), Refusal.FUTURE_REVISION)));
+                            Histories.refused(history.operations().get(index), EtcdError.FUTURE_REVISION)));
         }
     },
     ANSWER_WHAT_IS_FUTURE {

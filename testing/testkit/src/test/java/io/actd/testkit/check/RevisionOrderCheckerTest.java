@@ -1,26 +1,24 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.Examples.answered;
-import static io.actd.testkit.check.Examples.delete;
-import static io.actd.testkit.check.Examples.deleteEvent;
-import static io.actd.testkit.check.Examples.deletedAt;
-import static io.actd.testkit.check.Examples.found;
-import static io.actd.testkit.check.Examples.get;
-import static io.actd.testkit.check.Examples.pair;
-import static io.actd.testkit.check.Examples.put;
-import static io.actd.testkit.check.Examples.putAt;
-import static io.actd.testkit.check.Examples.putEvent;
-import static io.actd.testkit.check.Examples.refused;
-import static io.actd.testkit.check.Examples.revoke;
-import static io.actd.testkit.check.Examples.revokedAt;
-import static io.actd.testkit.check.Examples.unknown;
+import static io.actd.testkit.check.HistoryFixtures.answered;
+import static io.actd.testkit.check.HistoryFixtures.delete;
+import static io.actd.testkit.check.HistoryFixtures.deleteEvent;
+import static io.actd.testkit.check.HistoryFixtures.deletedAt;
+import static io.actd.testkit.check.HistoryFixtures.found;
+import static io.actd.testkit.check.HistoryFixtures.get;
+import static io.actd.testkit.check.HistoryFixtures.pair;
+import static io.actd.testkit.check.HistoryFixtures.put;
+import static io.actd.testkit.check.HistoryFixtures.putAt;
+import static io.actd.testkit.check.HistoryFixtures.putEvent;
+import static io.actd.testkit.check.HistoryFixtures.refused;
+import static io.actd.testkit.check.HistoryFixtures.revoke;
+import static io.actd.testkit.check.HistoryFixtures.revokedAt;
+import static io.actd.testkit.check.HistoryFixtures.unknown;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.testkit.check.History.Rule;
-import io.actd.testkit.check.History.Violation;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.ResponseHeader;
@@ -28,6 +26,8 @@ import io.actd.protocol.api.ResponseOp;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.History.Violation;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class RevisionOrderCheckerTest {
     /** The compare of a nested txn sees the store as it was before (spec TX-6); its header is all zero (spec H-2). */
     @Test
     void nestedTxn_comparesWhatWasThereBefore() {
-        var inner = Examples.create("k", "a").toBuilder()
+        var inner = HistoryFixtures.create("k", "a").toBuilder()
                 .setSuccess(0, RequestOp.newBuilder().setRequestPut(put("l", "b")))
                 .build();
         var outer = TxnRequest.newBuilder()
@@ -77,7 +77,7 @@ class RevisionOrderCheckerTest {
                                 .setHeader(ResponseHeader.getDefaultInstance())
                                 .setSucceeded(true)
                                 .addResponses(putDone)))
-                .setHeader(Examples.header(2))
+                .setHeader(HistoryFixtures.header(2))
                 .build();
         var log = List.of(PUT_A, putEvent(pair("l", "b", 2, 2, 1)));
         assertEquals(List.of(), broken(log, answered(outer, 0, 10, right)));
@@ -179,7 +179,7 @@ class RevisionOrderCheckerTest {
     @Test
     void readOfTheFuture_isNotAnswered() {
         Message future = get("k").toBuilder().setRevision(3).build();
-        Operation refused = refused(future, 12, 14, Refusal.FUTURE_REVISION);
+        Operation refused = refused(future, 12, 14, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(), broken(List.of(PUT_A), ANSWERED_A, refused));
         Operation answered = answered(future, 12, 14, found(2, PUT_A.getKv()));
         assertEquals(List.of(Rule.RIGHT_ANSWER), broken(List.of(PUT_A), ANSWERED_A, answered));
@@ -188,26 +188,26 @@ class RevisionOrderCheckerTest {
     @Test
     void whatWasComplete_isNotTheFuture() {
         Message atB = get("k").toBuilder().setRevision(3).build();
-        Operation early = refused(atB, 25, 40, Refusal.FUTURE_REVISION);
+        Operation early = refused(atB, 25, 40, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(), broken(List.of(PUT_A, PUT_B), ANSWERED_A, ANSWERED_B, early));
-        Operation late = refused(atB, 31, 40, Refusal.FUTURE_REVISION);
+        Operation late = refused(atB, 31, 40, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(Rule.NOT_STALE), broken(List.of(PUT_A, PUT_B), ANSWERED_A, ANSWERED_B, late));
-        Operation ofNoRevision = refused(get("k"), 0, 1, Refusal.FUTURE_REVISION);
+        Operation ofNoRevision = refused(get("k"), 0, 1, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(Rule.NOT_STALE), broken(List.of(), ofNoRevision));
-        Operation behind = refused(Examples.compaction(2), 12, 14, Refusal.FUTURE_REVISION);
+        Operation behind = refused(HistoryFixtures.compaction(2), 12, 14, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(Rule.NOT_STALE), broken(List.of(PUT_A), ANSWERED_A, behind));
         Message ofTheMember =
                 get("k").toBuilder().setRevision(3).setSerializable(true).build();
-        Operation lagging = refused(ofTheMember, 31, 40, Refusal.FUTURE_REVISION);
+        Operation lagging = refused(ofTheMember, 31, 40, EtcdError.FUTURE_REVISION);
         assertEquals(List.of(), broken(List.of(PUT_A, PUT_B), ANSWERED_A, ANSWERED_B, lagging));
     }
 
     @Test
     void whatNobodyAskedToCompact_isNotCompacted() {
-        Operation refused = refused(get("k").toBuilder().setRevision(2).build(), 40, 50, Refusal.COMPACTED);
+        Operation refused = refused(get("k").toBuilder().setRevision(2).build(), 40, 50, EtcdError.COMPACTED);
         assertEquals(List.of(Rule.TRUE_COMPACTION), broken(List.of(PUT_A, PUT_B), ANSWERED_A, ANSWERED_B, refused));
         for (long[] right : new long[][] {{3, 49, 1}, {3, 50, 0}, {2, 45, 0}}) {
-            Operation compaction = unknown(Examples.compaction(right[0]), right[1]);
+            Operation compaction = unknown(HistoryFixtures.compaction(right[0]), right[1]);
             assertEquals(
                     right[2] == 1 ? List.of() : List.of(Rule.TRUE_COMPACTION),
                     broken(List.of(PUT_A, PUT_B), ANSWERED_A, ANSWERED_B, refused, compaction));
@@ -216,8 +216,8 @@ class RevisionOrderCheckerTest {
 
     @Test
     void compactionToWhatIsCompacted_isRefused_andNoOther() {
-        Operation first = answered(Examples.compaction(2), 12, 14, Examples.compactedAt(2));
-        Operation again = refused(Examples.compaction(2), 16, 18, Refusal.COMPACTED);
+        Operation first = answered(HistoryFixtures.compaction(2), 12, 14, HistoryFixtures.compactedAt(2));
+        Operation again = refused(HistoryFixtures.compaction(2), 16, 18, EtcdError.COMPACTED);
         assertEquals(List.of(), broken(List.of(PUT_A), ANSWERED_A, first, again));
         assertEquals(List.of(Rule.TRUE_COMPACTION), broken(List.of(PUT_A), ANSWERED_A, again));
     }
@@ -225,7 +225,7 @@ class RevisionOrderCheckerTest {
     /** This would also reveal a watch that shows events before they are committed. */
     @Test
     void readOlderThanWhatAWatchHasShown_isStale() {
-        var shown = new History.Answer(11, Examples.shows(PUT_B));
+        var shown = new History.Answer(11, HistoryFixtures.shows(PUT_B));
         var watch = new History.Watch(KeyRange.ZERO, KeyRange.ZERO, 3, List.of(shown));
         Operation write = unknown(put("k", "b"), 5);
         for (long call : new long[] {11, 12}) {

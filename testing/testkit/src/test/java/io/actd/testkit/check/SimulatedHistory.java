@@ -2,7 +2,7 @@ package io.actd.testkit.check;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.CompactionRequest;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
@@ -30,7 +30,7 @@ final class SimulatedHistory {
 
     private final SplittableRandom random;
     private final int keys;
-    private final KvModel model = new KvModel();
+    private final MvccModel model = new MvccModel();
     private final List<Operation> operations = new ArrayList<>();
     private final long[] applied = new long[MEMBERS];
     private final Timeline timeline = new Timeline();
@@ -85,7 +85,7 @@ final class SimulatedHistory {
         return new History(operations, log, watches);
     }
 
-    /** A short history of calls that {@link WglChecker} can check, too. */
+    /** A short history of calls that {@link LinearizabilityChecker} can check, too. */
     static History window(long seed) {
         SimulatedHistory history = new SimulatedHistory(seed, 3, true, false);
         int length = 8 + history.random.nextInt(8);
@@ -116,9 +116,9 @@ final class SimulatedHistory {
                     default -> 0;
                 };
         boolean compaction = request instanceof CompactionRequest;
-        if (asked > model.revision()) return new Operation.Refused(Refusal.FUTURE_REVISION.text());
+        if (asked > model.revision()) return new Operation.Refused(EtcdError.FUTURE_REVISION.text());
         if (asked > 0 && asked < timeline.compacted() + (compaction ? 1 : 0))
-            return new Operation.Refused(Refusal.COMPACTED.text());
+            return new Operation.Refused(EtcdError.COMPACTED.text());
         if (compaction) timeline.compactions.put(moment, asked);
         Message response = model.apply(request).response();
         if (model.revision() > timeline.made.size()) timeline.made.add(moment);
@@ -225,7 +225,7 @@ final class SimulatedHistory {
     }
 
     /** All events of a model. */
-    static List<Event> log(KvModel model) {
+    static List<Event> log(MvccModel model) {
         List<Event> log = new ArrayList<>();
         for (long revision = 2; revision <= model.revision(); revision++) {
             log.addAll(model.events(revision));
@@ -234,8 +234,8 @@ final class SimulatedHistory {
     }
 
     /** The store as it was at that revision. */
-    static KvModel upTo(List<Event> log, long revision) {
-        KvModel model = new KvModel();
+    static MvccModel upTo(List<Event> log, long revision) {
+        MvccModel model = new MvccModel();
         for (long at = 2; at <= revision; at++) {
             long wanted = at;
             model.append(log.stream()

@@ -1,8 +1,6 @@
 package io.actd.testkit.check;
 
 import com.google.protobuf.ByteString;
-import io.actd.testkit.check.History.Rule;
-import io.actd.testkit.check.LeaseStory.Renewal;
 import io.actd.protocol.api.LeaseRevokeRequest;
 import io.actd.protocol.api.LeaseRevokeResponse;
 import io.actd.protocol.api.PutRequest;
@@ -12,6 +10,8 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.LeaseHistory.Renewal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,13 +65,13 @@ final class SimulatedLeases {
     }
 
     /** The history of all calls, and the story of each lease as its holder saw it. */
-    record Seen(History history, List<LeaseStory> stories) {}
+    record Seen(History history, List<LeaseHistory> stories) {}
 
     private record Change(long atNanos, String key, int lease, boolean put) {}
 
     private final SplittableRandom random;
     private final List<Change> changes = new ArrayList<>();
-    private final List<LeaseStory> stories = new ArrayList<>();
+    private final List<LeaseHistory> stories = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
     private final List<Operation> revocations = new ArrayList<>(); // not answered yet
     private final long newLeaderNanos;
@@ -130,7 +130,7 @@ final class SimulatedLeases {
             long end = renewed + ttl + random.nextLong(GRACE_NANOS / 2);
             if (newLeaderNanos < renewed + ttl) // it may know how much was left, or not
             end = Math.max(end, newLeaderNanos + random.nextLong(ttl + ELECTION_NANOS));
-            add(id, ttl, renewals, false, tried, end, random.nextBoolean() ? LeaseStory.NEVER : end + 60);
+            add(id, ttl, renewals, false, tried, end, random.nextBoolean() ? LeaseHistory.NEVER : end + 60);
         }
     }
 
@@ -144,29 +144,29 @@ final class SimulatedLeases {
         switch (flaw) {
             case EARLY -> {
                 long end = tried + random.nextLong(ttl - 2 * SECURE_NANOS);
-                add(id, ttl, renewals, false, tried, end, LeaseStory.NEVER);
+                add(id, ttl, renewals, false, tried, end, LeaseHistory.NEVER);
             }
             case LOST -> add(id, ttl, renewals, false, tried, due, call + random.nextLong(ttl));
             case LATE -> {
                 long promoted = newLeaderNanos < END_NANOS ? newLeaderNanos : 0;
                 long owed = promoted + ttl + ELECTION_NANOS;
                 long late = GRACE_NANOS + LONGEST_SILENCE_NANOS + SECURE_NANOS + random.nextLong(1_000);
-                add(id, ttl, renewals, false, tried, Math.max(due, owed) + late, LeaseStory.NEVER);
+                add(id, ttl, renewals, false, tried, Math.max(due, owed) + late, LeaseHistory.NEVER);
             }
-            case IMMORTAL -> add(id, ttl, renewals, false, tried, LeaseStory.NEVER, LeaseStory.NEVER);
+            case IMMORTAL -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, LeaseHistory.NEVER);
             case KEY_LEFT -> {
-                add(id, ttl, renewals, false, tried, due, LeaseStory.NEVER);
+                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
                 changes.add(new Change(call + 1, "another", id, true));
             }
-            case ONLY_KEY_LEFT -> add(id, ttl, renewals, false, tried, LeaseStory.NEVER, due);
+            case ONLY_KEY_LEFT -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, due);
             case PUT_AFTER_ITS_END -> {
-                add(id, ttl, renewals, false, tried, due, LeaseStory.NEVER);
+                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
                 changes.add(new Change(due + 1, "another", id, true));
                 changes.add(new Change(due + 2, "another", id, false));
             }
             case REVIVED -> {
                 renewals.add(new Renewal(due + SECURE_NANOS, due + SECURE_NANOS + 10));
-                add(id, ttl, renewals, false, tried, due, LeaseStory.NEVER);
+                add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
             }
             case RENEWED_AFTER_REFUSAL -> {
                 renewals.add(new Renewal(due + 2, due + 3));
@@ -176,7 +176,7 @@ final class SimulatedLeases {
                 long revoked = tried + random.nextLong(ttl / 2);
                 revoke(id, revoked);
                 renewals.add(new Renewal(revoked + 20, revoked + 30));
-                add(id, ttl, renewals, true, tried, revoked, LeaseStory.NEVER);
+                add(id, ttl, renewals, true, tried, revoked, LeaseHistory.NEVER);
             }
         }
     }
@@ -185,10 +185,10 @@ final class SimulatedLeases {
             int id, long ttl, List<Renewal> renewals, boolean revoked, long tried, long endNanos, long refusedNanos) {
         String key = "of lease " + id;
         changes.add(new Change(renewals.get(0).callNanos(), key, id, true));
-        if (endNanos != LeaseStory.NEVER) changes.add(new Change(endNanos, key, id, false));
-        boolean watched = endNanos != LeaseStory.NEVER && random.nextBoolean();
-        long deleted = watched ? endNanos + random.nextLong(2 * GRACE_NANOS) : LeaseStory.NEVER;
-        stories.add(new LeaseStory(id, key, ttl, renewals, revoked, tried, refusedNanos, deleted));
+        if (endNanos != LeaseHistory.NEVER) changes.add(new Change(endNanos, key, id, false));
+        boolean watched = endNanos != LeaseHistory.NEVER && random.nextBoolean();
+        long deleted = watched ? endNanos + random.nextLong(2 * GRACE_NANOS) : LeaseHistory.NEVER;
+        stories.add(new LeaseHistory(id, key, ttl, renewals, revoked, tried, refusedNanos, deleted));
     }
 
     private void revoke(int id, long atNanos) {

@@ -1,21 +1,21 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.Examples.deleteEvent;
-import static io.actd.testkit.check.Examples.header;
-import static io.actd.testkit.check.Examples.heard;
-import static io.actd.testkit.check.Examples.pair;
-import static io.actd.testkit.check.Examples.progress;
-import static io.actd.testkit.check.Examples.putEvent;
-import static io.actd.testkit.check.Examples.shows;
+import static io.actd.testkit.check.HistoryFixtures.deleteEvent;
+import static io.actd.testkit.check.HistoryFixtures.header;
+import static io.actd.testkit.check.HistoryFixtures.heard;
+import static io.actd.testkit.check.HistoryFixtures.pair;
+import static io.actd.testkit.check.HistoryFixtures.progress;
+import static io.actd.testkit.check.HistoryFixtures.putEvent;
+import static io.actd.testkit.check.HistoryFixtures.shows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.testkit.check.History.Rule;
-import io.actd.testkit.check.History.Violation;
-import io.actd.testkit.check.History.Watch;
-import io.actd.protocol.Refusal;
+import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.History.Violation;
+import io.actd.testkit.check.History.Watch;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,14 +38,14 @@ class WatchCheckerTest {
     }
 
     private static List<Rule> broken(Watch watch, List<Operation> operations) {
-        RealTime compactions = RealTime.compactionsCalled(new History(operations, LOG, List.of()));
+        RevisionTimeline compactions = RevisionTimeline.compactionsCalled(new History(operations, LOG, List.of()));
         return WatchChecker.check(LOG, compactions, watch).stream()
                 .map(Violation::rule)
                 .toList();
     }
 
     private static List<Rule> brokenWithPrevious(List<Operation> operations, Event... events) {
-        WatchResponse[] answers = Stream.of(events).map(Examples::shows).toArray(WatchResponse[]::new);
+        WatchResponse[] answers = Stream.of(events).map(HistoryFixtures::shows).toArray(WatchResponse[]::new);
         return broken(new Watch(KeyRange.ZERO, KeyRange.ZERO, 2, true, true, true, heard(answers)), operations);
     }
 
@@ -135,7 +135,7 @@ class WatchCheckerTest {
 
     @Test
     void eventOutOfTheRange_isNotTrue() {
-        Watch watch = new Watch(Examples.utf8("b"), Examples.utf8(""), 2, heard(shows(PUT_A)));
+        Watch watch = new Watch(HistoryFixtures.utf8("b"), HistoryFixtures.utf8(""), 2, heard(shows(PUT_A)));
         assertEquals(List.of(Rule.WATCH_TRUE_EVENTS), broken(watch, List.of()));
     }
 
@@ -176,7 +176,7 @@ class WatchCheckerTest {
         assertEquals(
                 Rule.WATCH_TRUE_PREVIOUS,
                 broken(watch, List.of(compactedTo(5, 1))).get(0));
-        Operation refused = Examples.refused(Examples.compaction(5), 0, 1, Refusal.FUTURE_REVISION);
+        Operation refused = HistoryFixtures.refused(HistoryFixtures.compaction(5), 0, 1, EtcdError.FUTURE_REVISION);
         assertEquals(Rule.WATCH_TRUE_PREVIOUS, broken(watch, List.of(refused)).get(0));
     }
 
@@ -202,7 +202,8 @@ class WatchCheckerTest {
     }
 
     private static Operation compactedTo(long revision, long call) {
-        return Examples.answered(Examples.compaction(revision), call, call + 1, Examples.compactedAt(5));
+        return HistoryFixtures.answered(
+                HistoryFixtures.compaction(revision), call, call + 1, HistoryFixtures.compactedAt(5));
     }
 
     private static WatchResponse overtaken(long compacted) {

@@ -1,0 +1,233 @@
+package io.actd.actors.applier;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.mvcc.MvccStore.CompactionRun;
+import io.actd.persistence.snapshot.StoreDirectories;
+import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.state.StateMachine;
+import io.actd.raft.SnapshotMetadata;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Writes the store to disk: flushes the write buffer for the {@link Applier}, and removes compacted rows step by step.
+ *
+ * <p>The applier sends at most one {@link Flush} at a time. Compacted rows are removed in small batches with pauses
+ * between them, so a flush waits for one batch at most. A replaced store is closed when its last reader has finished,
+ * and then deleted. Runs on the blocking dispatcher. A failure stops the member.
+ */
+public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Command> {
+    public sealed interface Command {}
+
+    /**
+     * Write and sync this cut.
+     *
+     * @param mark the point up to which the store holds the log afterwards
+     */
+    public record Flush(BufferedBackend.Flush cut, SnapshotMetadata mark, ActorRef<Flushed> replyTo)
+            implements Command {}
+
+    /** A compaction was applied. Its rows are removed after the next flush, when all of them are on disk. */
+    public enum CompactionAccepted implements Command {
+        INSTANCE
+    }
+
+    /** Run this when no compaction is pending any more (spec C-3). */
+    public record AfterCompaction(Runnable whenDone) implements Command {}
+
+    /** Run this when the store on disk has every entry up to that index; the applier flushes it soon. */
+    public record AfterFlush(long index, Runnable whenDone) implements Command {}
+
+    /** The applier now uses the store of that name: close and delete the one before. */
+    public record Replaced(StateMachine.Loaded before, String name) implements Command {}
+
+    private enum RemoveBatch implements Command {
+        INSTANCE
+    }
+
+    private record Defragmented(@Nullable Throwable failure) implements Command {}
+
+    /** A flush is durable. */
+    public record Flushed(SnapshotMetadata mark) {}
+
+    /** How a compaction is paced: rows removed at once, and the pause after them. */
+    public record Pace(int batchRows, Duration pause) {}
+
+    /**
+     * The store that the keeper writes, and the directories of stores.
+     *
+     * @param openName the directory of the store in use
+     */
+    public record Files(StateMachine state, StoreDirectories stores, String openName) {}
+
+    private final StateMachine state;
+    private final StoreDirectories stores;
+    private final Pace pace;
+    private final Clock clock;
+    private final MemberMetrics metrics;
+    private final TimerScheduler<Command> timers;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<AfterFlush> waitingForFlush = new ArrayList<>();
+    private String openName;
+    private boolean awaitingFlush;
+    private boolean defragmenting;
+    private @Nullable CompactionRun run;
+    private long runBegunNanos;
+
+    private StoreFlusher(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            Files files,
+            Pace pace,
+            Clock clock,
+            MemberMetrics metrics) {
+        super(context);
+        context.setLoggerName(StoreFlusher.class); // otherwise a timer chooses the name
+        this.timers = timers;
+        this.state = files.state();
+        this.stores = files.stores();
+        this.openName = files.openName();
+        this.pace = pace;
+        this.clock = clock;
+        this.metrics = metrics;
+        // An interrupted compaction goes on after a restart (spec FM-66).
+        beginCompaction();
+    }
+
+    public static Behavior<Command> create(Files files, Pace pace, Clock clock, MemberMetrics metrics) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new StoreFlusher(context, timers, files, pace, clock, metrics)));
+    }
+
+    /** The dispatcher for this actor, which blocks. */
+    public static DispatcherSelector dispatcher() {
+        return DispatcherSelector.fromConfig("actd.blocking-dispatcher");
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Flush flush -> onFlush(flush);
+            case CompactionAccepted accepted -> awaitingFlush = true;
+            case AfterCompaction after -> onAfterCompaction(after);
+            case AfterFlush after -> {
+                waitingForFlush.add(after);
+                releaseFlushed();
+            }
+            case Replaced replaced -> onReplaced(replaced);
+            case Defragmented done -> onDefragmented(done.failure());
+            case RemoveBatch next -> onRemoveBatch();
+        }
+        return this;
+    }
+
+    private void onFlush(Flush flush) {
+        long begun = clock.nanoTime();
+        flush.cut().run();
+        metrics.backendCommit(clock.nanoTime() - begun);
+        flush.replyTo().tell(new Flushed(flush.mark()));
+        awaitingFlush = false;
+        releaseFlushed();
+        if (run == null) beginCompaction();
+    }
+
+    private void releaseFlushed() {
+        if (waitingForFlush.isEmpty()) return;
+        long flushed;
+        try (var view = state.flushed()) {
+            flushed = ConsistentIndexReader.of(view).index();
+        }
+        waitingForFlush.removeIf(after -> {
+            if (after.index() > flushed) return false;
+            after.whenDone().run();
+            return true;
+        });
+    }
+
+    private void onAfterCompaction(AfterCompaction after) {
+        if (run == null && !awaitingFlush) after.whenDone().run();
+        else waiting.add(after.whenDone());
+    }
+
+    /** Closes the old store in another task: its readers may take long, and this actor must not wait for them. */
+    private void onReplaced(Replaced replaced) {
+        var log = getContext().getLog();
+        var name = openName;
+        getContext().getExecutionContext().execute(() -> remove(replaced.before(), name, log));
+        openName = replaced.name();
+        awaitingFlush = false;
+        releaseFlushed();
+        beginCompaction();
+    }
+
+    private void remove(StateMachine.Loaded before, String name, Logger log) {
+        try {
+            before.close();
+            stores.delete(name);
+        } catch (IllegalStateException | UncheckedIOException e) {
+            log.warn("store {} was replaced and is left for the next start to remove", name, e);
+        }
+    }
+
+    /** Continues the oldest compaction that is flushed and not finished. If there is none, it runs the waiting callbacks. */
+    private void beginCompaction() {
+        run = state.store().compactionRun();
+        if (run != null) {
+            runBegunNanos = clock.nanoTime();
+            onRemoveBatch();
+        } else if (!awaitingFlush) {
+            waiting.forEach(Runnable::run);
+            waiting.clear();
+        }
+    }
+
+    private void onRemoveBatch() {
+        var current = run;
+        if (current == null) return;
+        if (current.step(pace.batchRows())) {
+            metrics.compactedRows(pace.batchRows());
+            timers.startSingleTimer(RemoveBatch.INSTANCE, pace.pause());
+        } else {
+            getContext()
+                    .getLog()
+                    .atInfo()
+                    .addKeyValue("compact-revision", current.revision())
+                    .log("finished scheduled compaction");
+            metrics.compacted(clock.nanoTime() - runBegunNanos);
+            defragmentIfWorthIt();
+            beginCompaction();
+        }
+    }
+
+    /** The engine would keep removed rows for long, and they count towards the quota. Another task frees them, so flushes go on. */
+    private void defragmentIfWorthIt() {
+        if (defragmenting || !state.store().isFragmented()) return;
+        defragmenting = true;
+        var done = CompletableFuture.runAsync(
+                () -> state.defragment(LockSupport::parkNanos), getContext().getExecutionContext());
+        getContext().pipeToSelf(done, (none, failure) -> new Defragmented(failure));
+    }
+
+    private void onDefragmented(@Nullable Throwable failure) {
+        defragmenting = false;
+        if (failure == null) defragmentIfWorthIt();
+        else if (!(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
+            getContext().getLog().warn("the space of compacted revisions could not be given back", failure);
+    }
+}

@@ -1,0 +1,57 @@
+package io.actd.actors.bootstrap;
+
+import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.ClusterQuestion;
+import io.actd.actors.peer.TcpNetwork;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/** Asks the {@link ClusterDirectory} of a member at one of its peer URLs. Thread-safe. */
+public final class ClusterDirectoryClient {
+    private static final Duration DIRECTORY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final TcpNetwork network;
+
+    public ClusterDirectoryClient(TcpNetwork network) {
+        this.network = network;
+    }
+
+    /**
+     * Asks once. Fails if the member cannot be reached or does not respond in time. The result completes on the network's event loop.
+     *
+     * @param about id of the member the question is about, 0 if unknown
+     */
+    public CompletionStage<ClusterAnswer> ask(String url, long about, Duration timeout) {
+        return ask(url, about, 0, timeout, () -> {});
+    }
+
+    /**
+     * As {@link #ask(String, long, Duration)}.
+     *
+     * @param replacement disk that is to replace the lost disk of that member; 0: none
+     * @param onConnected runs when the socket is open
+     */
+    public CompletionStage<ClusterAnswer> ask(
+            String url, long about, long replacement, Duration timeout, Runnable onConnected) {
+        var question = io.actd.protocol.join.ClusterQuestion.newBuilder()
+                .setAbout(about)
+                .setReplacement(replacement)
+                .build();
+        return network.ask(url, question, timeout, onConnected).thenApply(JoinCodec::decode);
+    }
+
+    /** The other side, for {@link TcpNetwork#listen}: passes questions to this member's directory. */
+    public static Function<io.actd.protocol.join.ClusterQuestion, CompletionStage<io.actd.protocol.join.ClusterAnswer>>
+            responder(ActorRef<ClusterQuestion> directory, ActorSystem<?> system) {
+        return question -> AskPattern.<ClusterQuestion, ClusterAnswer>ask(
+                        directory,
+                        replyTo -> new ClusterQuestion(question.getAbout(), question.getReplacement(), replyTo),
+                        DIRECTORY_TIMEOUT,
+                        system.scheduler())
+                .thenApply(JoinCodec::encode);
+    }
+}

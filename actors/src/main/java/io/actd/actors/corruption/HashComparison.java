@@ -1,0 +1,112 @@
+package io.actd.actors.corruption;
+
+import io.actd.persistence.state.MemberIds;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Collects the hashes of the members' stores at one revision, and finds the members whose store is corrupt. */
+final class HashComparison {
+    /** The result of a comparison. */
+    sealed interface Verdict {}
+
+    /** All known hashes are the same. */
+    enum Equal implements Verdict {
+        INSTANCE
+    }
+
+    /** A majority of the voters has the same hash, and these members have another one. */
+    record Corrupt(Set<Long> members) implements Verdict {}
+
+    /** The hashes differ, and no majority has the same one. These members differ from the member that compares. */
+    record Undecided(Set<Long> members) implements Verdict {}
+
+    private final long self;
+    private final long revision;
+    private final long compactedRevision;
+    private final Set<Long> voters;
+    private final Set<Long> awaited;
+    private final Map<Long, Integer> hashes = new TreeMap<>();
+
+    /** @param members the members to compare, {@code self} among them */
+    HashComparison(long self, long revision, long compactedRevision, Set<Long> voters, Collection<Long> members) {
+        this.self = self;
+        this.revision = revision;
+        this.compactedRevision = compactedRevision;
+        this.voters = Set.copyOf(voters);
+        this.awaited = new TreeSet<>(members);
+    }
+
+    boolean isAt(long atRevision, long compacted) {
+        return atRevision == revision && compacted == compactedRevision;
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    long compactedRevision() {
+        return compactedRevision;
+    }
+
+    /** The members whose hash is not known yet. */
+    Set<Long> awaited() {
+        return Set.copyOf(awaited);
+    }
+
+    void known(long member, int hash) {
+        if (awaited.remove(member)) hashes.put(member, hash);
+    }
+
+    /** This member can not tell its hash, or does not answer. */
+    void unknown(long member) {
+        awaited.remove(member);
+    }
+
+    boolean isKnown(long member) {
+        return hashes.containsKey(member);
+    }
+
+    /** Whether more than half of the voters have the same hash. */
+    boolean hasMajority() {
+        return hashOfMajority().isPresent();
+    }
+
+    private OptionalInt hashOfMajority() {
+        var votes = new HashMap<Integer, Integer>();
+        hashes.forEach((member, hash) -> votes.merge(hash, voters.contains(member) ? 1 : 0, Integer::sum));
+        return votes.entrySet().stream()
+                .filter(vote -> vote.getValue() > voters.size() / 2)
+                .mapToInt(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    Verdict verdict() {
+        if (Set.copyOf(hashes.values()).size() <= 1) return Equal.INSTANCE;
+        var right = hashOfMajority();
+        if (right.isPresent()) return new Corrupt(othersThan(right.getAsInt()));
+        var own = hashes.get(self);
+        return new Undecided(own == null ? hashes.keySet() : othersThan(own));
+    }
+
+    private Set<Long> othersThan(int hash) {
+        var others = new HashSet<Long>();
+        hashes.forEach((member, its) -> {
+            if (its != hash) others.add(member);
+        });
+        return others;
+    }
+
+    @Override
+    public String toString() {
+        var texts = new ArrayList<String>();
+        hashes.forEach((member, hash) -> texts.add(MemberIds.hex(member) + "=" + Integer.toHexString(hash)));
+        return "revision " + revision + " compacted at " + compactedRevision + ": " + String.join(" ", texts);
+    }
+}

@@ -1,0 +1,98 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseCheckpoint;
+import io.actd.protocol.api.LeaseCheckpointRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the lessor's commands into the log, and sends it every answer as a message. A command enters the log only in the term
+ * in which the lessor decided it: a later leader may have renewed the lease meanwhile (spec L-13, faults L1).
+ */
+final class LeaseProposer {
+    private final ProposalApi log;
+    private final ReadApi reads;
+    private final ActorRef<Lessor.Command> lessor;
+
+    LeaseProposer(ProposalApi log, ReadApi reads, ActorRef<Lessor.Command> lessor) {
+        this.log = log;
+        this.reads = reads;
+        this.lessor = lessor;
+    }
+
+    /** Sends the message with null once this member surely leads and has applied everything committed, else with the refusal. */
+    void whenApplied(Function<@Nullable EtcdError, Lessor.Command> message) {
+        reads.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                lessor.tell(message.apply(null));
+            }
+
+            @Override
+            public void refused(EtcdError refusal) {
+                lessor.tell(message.apply(refusal));
+            }
+        });
+    }
+
+    /** As {@link #whenApplied}, and everything that was proposed before is applied too. */
+    void whenProposalsApplied(long term, Function<@Nullable EtcdError, Lessor.Command> message) {
+        var barrier = InternalRaftRequest.newBuilder().setLeaseCheckpoint(LeaseCheckpointRequest.getDefaultInstance());
+        propose(
+                term,
+                barrier,
+                outcome -> message.apply(outcome instanceof Outcome.Refused refused ? refused.refusal() : null));
+    }
+
+    void revoke(long term, TrackedLease lease, Function<Outcome, Lessor.Command> message) {
+        var revoke = LeaseRevokeRequest.newBuilder().setID(lease.id);
+        propose(term, requestFor(List.of(lease)).setLeaseRevoke(revoke), message);
+    }
+
+    void clearCheckpoint(long term, TrackedLease lease, Function<Outcome, Lessor.Command> message) {
+        var clear = LeaseCheckpointRequest.newBuilder().addCheckpoints(checkpoint(lease.id, 0));
+        propose(term, requestFor(List.of(lease)).setLeaseCheckpoint(clear), message);
+    }
+
+    /** Has no answer: if a checkpoint is lost, the next round records the remaining life again. */
+    void checkpoint(long term, List<TrackedLease> leases) {
+        var checkpoints = LeaseCheckpointRequest.newBuilder();
+        for (var lease : leases) checkpoints.addCheckpoints(checkpoint(lease.id, lease.checkpointSeconds));
+        log.proposeInTerm(term, command(requestFor(leases).setLeaseCheckpoint(checkpoints)), outcome -> {});
+    }
+
+    /** A request that affects only these leases, and no later ones with the same IDs. */
+    private InternalRaftRequest.Builder requestFor(List<TrackedLease> leases) {
+        var request = InternalRaftRequest.newBuilder();
+        if (reads.state().members().allows(Feature.LEASE_GRANT_IDS))
+            leases.forEach(lease -> request.addLeaseGrantIds(lease.grantId));
+        return request;
+    }
+
+    private static LeaseCheckpoint checkpoint(long leaseId, long remainingSeconds) {
+        return LeaseCheckpoint.newBuilder()
+                .setID(leaseId)
+                .setRemainingTTL(remainingSeconds)
+                .build();
+    }
+
+    private void propose(long term, InternalRaftRequest.Builder request, Function<Outcome, Lessor.Command> message) {
+        log.proposeInTerm(term, command(request), outcome -> lessor.tell(message.apply(outcome)));
+    }
+
+    private Command command(InternalRaftRequest.Builder request) {
+        var header = Command.byMember(log.nextRequestId());
+        return Command.of(request.setHeader(header).build());
+    }
+}

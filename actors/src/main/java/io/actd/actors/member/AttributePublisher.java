@@ -1,0 +1,225 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.protocol.membership.Attributes;
+import io.actd.protocol.membership.ClusterMemberAttrSetRequest;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import java.util.ArrayList;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the cluster this member's name and client URLs (spec M-2), and, while it leads, the version all members allow (spec
+ * OP-53, MT-17). Both go through the log and are proposed until they are applied here. By then everything committed before is
+ * applied here, too.
+ *
+ * <p>A member that replaces one with a lost disk begins as a learner and asks to become a voter. It counts as published only
+ * when it is a voter, so that clients find no learner there.
+ *
+ * <p>Sender: the guardian, at each change of leader. Limits: one proposal of each kind at a time. A proposal that is not
+ * answered within an election timeout is made again, which does no harm. This is needed when the leader sends its store: the
+ * store may contain the proposal, and then this member never applies it itself.
+ *
+ * <p>On failure: restarted. It publishes everything again, which does no harm.
+ */
+final class AttributePublisher extends AbstractMatchingBehavior<AttributePublisher.Command> {
+    sealed interface Command {}
+
+    /** Another member leads, or none. */
+    enum LeaderChanged implements Command {
+        INSTANCE
+    }
+
+    private record Published(int attempt, Outcome outcome) implements Command {}
+
+    private record Promoted(Outcome outcome) implements Command {}
+
+    private record VersionSet(ServerVersion version, boolean initial, Outcome outcome) implements Command {}
+
+    /** Sent by the timer, to go on with unfinished work. */
+    private enum Look implements Command {
+        INSTANCE
+    }
+
+    private static final int LOOKS_PER_ELECTION_TIMEOUT = 4;
+
+    /** Looks for which a new leader waits for versions that it does not know yet. */
+    private static final int PATIENT_LOOKS = LOOKS_PER_ELECTION_TIMEOUT;
+
+    private final MemberApi member;
+    private final PeerVersions versions;
+    private final MemberConfig config;
+    private final Runnable onPublished;
+    private boolean published;
+    private boolean publishing;
+    private boolean promoting;
+    /** Looks since the last request for promotion. */
+    private int looksAtPromotion;
+
+    private boolean told;
+    private int attempt;
+    /** Looks since the last attempt to publish. */
+    private int looksAtAttempt;
+
+    private boolean settingVersion;
+    /** Looks since the last change of leader. */
+    private int looks;
+
+    private AttributePublisher(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            MemberApi member,
+            PeerVersions versions,
+            MemberConfig config,
+            Runnable onPublished) {
+        super(context);
+        context.setLoggerName(AttributePublisher.class); // otherwise a timer chooses the name
+        this.member = member;
+        this.versions = versions;
+        this.config = config;
+        this.onPublished = onPublished;
+        timers.startTimerWithFixedDelay(Look.INSTANCE, config.electionTimeout().dividedBy(LOOKS_PER_ELECTION_TIMEOUT));
+        goOn();
+    }
+
+    /** @param onPublished run once, or again after a restart; must not block */
+    static Behavior<Command> create(
+            MemberApi member, PeerVersions versions, MemberConfig config, Runnable onPublished) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new AttributePublisher(context, timers, member, versions, config, onPublished)));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case LeaderChanged changed -> {
+                looks = 0;
+                goOn();
+            }
+            case Look look -> {
+                looks++;
+                if (publishing && ++looksAtAttempt >= LOOKS_PER_ELECTION_TIMEOUT) publishing = false;
+                if (promoting && ++looksAtPromotion >= LOOKS_PER_ELECTION_TIMEOUT) promoting = false;
+                goOn();
+            }
+            case Published answered -> onPublished(answered);
+            case Promoted answered -> {
+                promoting = false;
+                if (answered.outcome() instanceof Outcome.Ok) goOn(); // else at the next look
+            }
+            case VersionSet answered -> onVersionSet(answered);
+        }
+        return this;
+    }
+
+    private void goOn() {
+        var status = member.status();
+        if (!published && !publishing && status.hasLeader()) publish();
+        if (published && !settingVersion && status.isLeader()) decideVersion();
+        if (!published || told) return;
+        if (member.state().members().isToVote(member.memberId())) {
+            if (!promoting && status.hasLeader()) promote();
+        } else {
+            told = true;
+            onPublished.run();
+        }
+    }
+
+    private void promote() {
+        promoting = true;
+        looksAtPromotion = 0;
+        var self = getContext().getSelf();
+        member.changeMembers(new MemberChange.Promote(member.memberId()), outcome -> self.tell(new Promoted(outcome)));
+    }
+
+    private void publish() {
+        publishing = true;
+        looksAtAttempt = 0;
+        int number = ++attempt;
+        var attributes = Attributes.newBuilder()
+                .setName(config.self().getName())
+                .addAllClientUrls(config.self().getClientURLsList());
+        var request = InternalRaftRequest.newBuilder()
+                .setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
+                        .setMemberID(config.self().getID())
+                        .setMemberAttributes(attributes));
+        var self = getContext().getSelf();
+        member.propose(withId(request), outcome -> self.tell(new Published(number, outcome)));
+    }
+
+    private void onPublished(Published answered) {
+        if (published) return;
+        if (answered.outcome() instanceof Outcome.Refused refused) {
+            if (answered.attempt() != attempt) return;
+            publishing = false;
+            getContext()
+                    .getLog()
+                    .warn(
+                            "failed to publish local member to cluster through raft: {}",
+                            refused.refusal().text());
+            return;
+        }
+        published = true;
+        publishing = false;
+        getContext()
+                .getLog()
+                .atInfo()
+                .addKeyValue("local-member-id", Long.toHexString(config.self().getID()))
+                .addKeyValue(
+                        "local-member-attributes",
+                        config.self().getName() + " " + config.self().getClientURLsList())
+                .log("published local member to cluster through raft");
+        goOn();
+    }
+
+    private void decideVersion() {
+        var table = member.state().members();
+        var present = table.version();
+        var known = new ArrayList<@Nullable ServerVersion>();
+        for (var one : table.all()) {
+            long id = one.getID();
+            if (id == member.memberId()) known.add(ServerVersion.parse(config.serverVersion()));
+            // A disconnected member may come back with an older version, and would not understand the others by then.
+            else known.add(member.connections().isConnected(id) ? versions.of(id) : null);
+        }
+        // Connected members report their version within half an election timeout; the others may never come.
+        if (present == null && known.contains(null) && looks < PATIENT_LOOKS) return;
+        var decided = ClusterVersionPolicy.of(present, known);
+        if (decided != null) setVersion(decided, present == null);
+    }
+
+    private void setVersion(ServerVersion version, boolean initial) {
+        settingVersion = true;
+        var request = InternalRaftRequest.newBuilder()
+                .setClusterVersionSet(ClusterVersionSetRequest.newBuilder().setVer(version.toString()));
+        var self = getContext().getSelf();
+        // Only this leader may propose this version: a later leader may know more.
+        long term = member.status().term();
+        member.proposeInTerm(term, withId(request), outcome -> self.tell(new VersionSet(version, initial, outcome)));
+    }
+
+    private void onVersionSet(VersionSet answered) {
+        settingVersion = false;
+        if (answered.outcome() instanceof Outcome.Ok) {
+            getContext()
+                    .getLog()
+                    .atInfo()
+                    .addKeyValue("cluster-version", answered.version())
+                    .log(answered.initial() ? "set initial cluster version" : "updated cluster version");
+        }
+    }
+
+    private io.actd.persistence.state.Command withId(InternalRaftRequest.Builder request) {
+        return io.actd.persistence.state.Command.of(
+                request.setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
+                        .build());
+    }
+}

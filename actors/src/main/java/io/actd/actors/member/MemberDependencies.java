@@ -1,0 +1,18 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.peer.PeerNetwork;
+import io.actd.persistence.environment.Environment;
+
+/**
+ * The environment, storage, network and metrics that a member uses.
+ *
+ * @param network connects it to the other members
+ */
+public record MemberDependencies(
+        Environment environment, StorageSettings storage, PeerNetwork network, MemberMetrics metrics) {
+    /** For a cluster of one member, with the storage settings of a real process. */
+    public static MemberDependencies alone(Environment environment, MemberMetrics metrics) {
+        return new MemberDependencies(environment, StorageSettings.DEFAULT, PeerNetwork.NONE, metrics);
+    }
+}

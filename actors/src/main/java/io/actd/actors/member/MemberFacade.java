@@ -1,0 +1,348 @@
+package io.actd.actors.member;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.applier.StoreFlusher;
+import io.actd.actors.lease.Lessor;
+import io.actd.actors.role.RaftNode;
+import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.MemberPromoteRequest;
+import io.actd.protocol.api.ResponseHeader;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Dispatchers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The door of a running member: limits the requests in front of the actors' mailboxes, and gives access to state that can be
+ * read without an actor.
+ */
+final class MemberFacade implements MemberApi {
+    /** Committed entries that may wait to be applied; beyond that, commands are refused (spec OP-90). */
+    private static final long MAX_BACKLOG = 5000;
+
+    private static final int MAX_WAITING_READS = 65_536;
+
+    /** Memory that a membership change takes until it is answered, approximately. */
+    private static final int ORDER_BYTES = 1024;
+
+    /** The actors behind the door. They need the door themselves, so they are attached after they were created. */
+    record Rooms(
+            ActorRef<RaftNode.Command> raftNode,
+            ActorRef<WatchHub.Command> watchHub,
+            ActorRef<Lessor.Command> lessor,
+            ActorRef<StoreFlusher.Command> keeper,
+            ActorRef<LeaderForwarder.Command> forwarder) {}
+
+    private final long memberId;
+    private final long clusterId;
+    private final Clock clock;
+    private final MemoryBudgets memory;
+    private final RequestIdGenerator requestIds;
+    private final PendingResponses pending;
+    private final Executor blockingExecutor;
+    private final Executor listExecutor;
+    private final PeerConnections connections;
+    private final MemberMetrics metrics;
+    private final @Nullable ReconfigurationChecks checks;
+    private final int maxLearners;
+    private final CompletableFuture<ExitReason> ended = new CompletableFuture<>();
+    private final AtomicInteger waitingReads = new AtomicInteger();
+    private volatile RaftStatus status = RaftStatus.STARTING;
+    private volatile @Nullable DiskIdentity disk;
+    private volatile @Nullable StateMachine state;
+    private volatile @Nullable Rooms rooms;
+    private volatile boolean closed;
+    private volatile @Nullable Throwable failure;
+
+    MemberFacade(
+            MemberConfig config,
+            Environment environment,
+            PendingResponses pending,
+            Dispatchers dispatchers,
+            PeerConnections connections,
+            MemberMetrics metrics) {
+        this.memberId = config.self().getID();
+        this.clusterId = config.clusterId();
+        this.clock = environment.clock();
+        this.memory = environment.memory();
+        this.connections = connections;
+        this.metrics = metrics;
+        this.checks = config.reconfiguration().strict() ? new ReconfigurationChecks(memberId, connections) : null;
+        this.maxLearners = config.reconfiguration().maxLearners();
+        this.requestIds = new RequestIdGenerator(memberId, environment.clock().epochMillis());
+        this.pending = pending;
+        this.blockingExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.reads-dispatcher"));
+        this.listExecutor = dispatchers.lookup(DispatcherSelector.fromConfig("actd.lists-dispatcher"));
+    }
+
+    /** The applied state is there; the actors that read it may start. */
+    void open(StateMachine applied, DiskIdentity on) {
+        disk = on;
+        state = applied;
+    }
+
+    /** The actors exist; clients may come. */
+    void attach(Rooms all) {
+        rooms = all;
+    }
+
+    void publish(RaftStatus now) {
+        status = now;
+    }
+
+    /** From now on every request is refused. */
+    void close() {
+        closed = true;
+        pending.refuseAll(EtcdError.STOPPED);
+    }
+
+    void failed(Throwable why) {
+        failure = why;
+    }
+
+    /** The files are closed: completes {@link #ended()}. The first reason counts. */
+    void ended(ExitReason why) {
+        ended.complete(why);
+    }
+
+    private Rooms rooms() {
+        return Objects.requireNonNull(rooms, "the member is not open yet");
+    }
+
+    @Override
+    public long nextRequestId() {
+        return requestIds.next();
+    }
+
+    @Override
+    public void propose(Command command, ResponseCallback reply) {
+        hand(command, reply, new RaftNode.Propose(command), command);
+    }
+
+    @Override
+    public void proposeInTerm(long term, Command command, ResponseCallback reply) {
+        hand(command, reply, new RaftNode.ProposeInTerm(term, command), null);
+    }
+
+    /** @param again the command, null if only this attempt may bring it into the log */
+    private void hand(Command command, ResponseCallback reply, RaftNode.Command proposal, @Nullable Command again) {
+        if (closed) {
+            reply.done(Outcome.refused(EtcdError.STOPPED));
+            return;
+        }
+        boolean admitted = status.commitIndex() - state().appliedIndex() <= MAX_BACKLOG
+                && pending.add(command.requestId(), reply, clock.nanoTime(), command.heldBytes(), again);
+        if (admitted) hand(proposal);
+        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+    }
+
+    private void hand(RaftNode.Command command) {
+        rooms().raftNode().tell(command);
+        // Closed meanwhile: no actor would answer a request added since then.
+        if (closed) pending.refuseAll(EtcdError.STOPPED);
+    }
+
+    @Override
+    public void changeMembers(MemberChange change, ResponseCallback reply) {
+        // Only the leader checks and decides a promotion (spec M-10).
+        if (change instanceof MemberChange.Promote promote)
+            ask(MemberPromoteRequest.newBuilder().setID(promote.memberId()), reply);
+        else changeHere(change, reply);
+    }
+
+    /** Promotes a learner; only the leader may do this. */
+    void promote(long learner, ResponseCallback reply) {
+        changeHere(new MemberChange.Promote(learner), outcome -> {
+            switch (outcome) {
+                case Outcome.Ok ok -> metrics.learnerPromoted();
+                case Outcome.Refused refused ->
+                    metrics.learnerNotPromoted(refused.refusal().text());
+            }
+            reply.done(outcome);
+        });
+    }
+
+    @Override
+    public void keepAlive(long leaseId, ResponseCallback reply) {
+        ask(LeaseKeepAliveRequest.newBuilder().setID(leaseId), reply);
+    }
+
+    @Override
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
+        ask(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(keys), reply);
+    }
+
+    @Override
+    public void leases(ResponseCallback reply) {
+        rooms().lessor().tell(new Lessor.Leases(reply));
+    }
+
+    private void ask(Message.Builder request, ResponseCallback reply) {
+        rooms().forwarder().tell(new LeaderForwarder.Ask(request.build(), reply));
+    }
+
+    private void changeHere(MemberChange change, ResponseCallback reply) {
+        var refusal =
+                checks == null ? null : checks.check(change, state().members().all());
+        if (refusal != null) reply.done(Outcome.refused(refusal));
+        else order(reply, requestId -> new RaftNode.ChangeMembers(limited(change), requestId));
+    }
+
+    private MemberChange limited(MemberChange change) {
+        return change instanceof MemberChange.Add add ? new MemberChange.Add(add.member(), maxLearners) : change;
+    }
+
+    @Override
+    public void transferLeadership(long to, ResponseCallback reply) {
+        order(reply, requestId -> new RaftNode.TransferLeadership(to, requestId));
+    }
+
+    /** Hands over a rare request that is no command: the limit of the backlog does not apply, that of pending replies does. */
+    private void order(ResponseCallback reply, LongFunction<RaftNode.Command> command) {
+        long requestId = nextRequestId();
+        if (closed) reply.done(Outcome.refused(EtcdError.STOPPED));
+        else if (pending.add(requestId, reply, clock.nanoTime(), ORDER_BYTES)) hand(command.apply(requestId));
+        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+    }
+
+    @Override
+    public void linearizableRead(ReadTask task) {
+        if (closed) {
+            task.refused(EtcdError.STOPPED);
+        } else if (waitingReads.incrementAndGet() > MAX_WAITING_READS) {
+            waitingReads.decrementAndGet();
+            task.refused(EtcdError.TOO_MANY_REQUESTS);
+        } else {
+            rooms().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
+        }
+    }
+
+    /** A read that counts against the bound until it may run. */
+    private final class AdmittedRead implements ReadTask {
+        private final ReadTask task;
+
+        private AdmittedRead(ReadTask task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            waitingReads.decrementAndGet();
+            task.run();
+        }
+
+        @Override
+        public void refused(EtcdError refusal) {
+            waitingReads.decrementAndGet();
+            task.refused(refusal);
+        }
+    }
+
+    @Override
+    public StateMachine state() {
+        return Objects.requireNonNull(state, "the member is not open yet");
+    }
+
+    @Override
+    public RaftStatus status() {
+        return status;
+    }
+
+    @Override
+    public PeerConnections connections() {
+        return connections;
+    }
+
+    @Override
+    public int pendingProposals() {
+        return pending.size();
+    }
+
+    @Override
+    public CompletionStage<ExitReason> ended() {
+        return ended.minimalCompletionStage();
+    }
+
+    @Override
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
+    @Override
+    public long memberId() {
+        return memberId;
+    }
+
+    @Override
+    public long clusterId() {
+        return clusterId;
+    }
+
+    @Override
+    public DiskIdentity disk() {
+        return Objects.requireNonNull(disk, "the member is not open yet");
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId)
+                .setRevision(revision)
+                .setRaftTerm(status.term())
+                .build();
+    }
+
+    @Override
+    public ActorRef<WatchHub.Command> watchHub() {
+        return rooms().watchHub();
+    }
+
+    @Override
+    public MemoryBudgets memory() {
+        return memory;
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return blockingExecutor;
+    }
+
+    @Override
+    public Executor listExecutor() {
+        return listExecutor;
+    }
+
+    @Override
+    public void afterCompaction(Runnable whenDone) {
+        rooms().keeper().tell(new StoreFlusher.AfterCompaction(whenDone));
+    }
+
+    @Override
+    public void afterFlush(Runnable whenDone) {
+        rooms().keeper().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
+    }
+}

@@ -1,0 +1,38 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.wal.WalMetrics;
+import io.actd.persistence.wal.WalOptions;
+import java.util.concurrent.Executor;
+
+/** The options of a member's log, and the metrics it reports to. */
+final class MemberWalOptions {
+    private MemberWalOptions() {}
+
+    static WalOptions of(MemberConfig config, MemberDependencies parts, Executor background) {
+        return WalOptions.DEFAULTS
+                .withSegmentBytes(parts.storage().walSegmentBytes())
+                .withMaxWals(config.maxWals())
+                .withBackground(background)
+                .withMetrics(reportingTo(parts.metrics()));
+    }
+
+    private static WalMetrics reportingTo(MemberMetrics metrics) {
+        return new WalMetrics() {
+            @Override
+            public void fsyncNanos(long nanos) {
+                metrics.walFsync(nanos);
+            }
+
+            @Override
+            public void writeNanos(long nanos) {
+                metrics.walWrite(nanos);
+            }
+
+            @Override
+            public void bytesWritten(long bytes) {
+                metrics.walBytes(bytes);
+            }
+        };
+    }
+}

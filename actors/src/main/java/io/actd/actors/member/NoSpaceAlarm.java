@@ -1,0 +1,48 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.StatusApi;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.api.AlarmRequest;
+import io.actd.protocol.api.AlarmType;
+import io.actd.protocol.api.InternalRaftRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The alarm of a member that is short of space (spec MT-6); while it is active, writes are refused (MT-7). */
+public final class NoSpaceAlarm {
+    private static final Logger LOG = LoggerFactory.getLogger(NoSpaceAlarm.class);
+
+    private NoSpaceAlarm() {}
+
+    /** Tells the operator that the alarm is about the heap: clients get the same error as for the quota. */
+    public static void logHeapFull(ReadApi member) {
+        var share = member.memory().of(Budget.STATE);
+        LOG.atWarn()
+                .addKeyValue("held-bytes", share.heldBytes())
+                .addKeyValue("limit-bytes", share.limitBytes())
+                .addKeyValue("key-index-bytes", member.state().store().indexBytes())
+                .log(
+                        "keys, revisions and leases have filled their part of the heap; raising alarm NOSPACE. Delete keys or"
+                                + " revoke leases, and compact, or give every member a larger heap; then disarm the alarm");
+    }
+
+    /** The command that raises NOSPACE for this member; harmless if the alarm is active already. */
+    public static Command of(StatusApi member, ProposalApi proposals) {
+        return Command.of(InternalRaftRequest.newBuilder()
+                .setHeader(Command.byMember(proposals.nextRequestId()))
+                .setAlarm(AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                        .setMemberID(member.memberId())
+                        .setAlarm(AlarmType.NOSPACE))
+                .build());
+    }
+
+    /** Whether the alarm of this member is active. */
+    public static boolean isRaised(ReadApi member) {
+        return member.state().alarms().active(AlarmType.NOSPACE).stream()
+                .anyMatch(alarm -> alarm.getMemberID() == member.memberId());
+    }
+}

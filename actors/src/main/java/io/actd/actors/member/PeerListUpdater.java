@@ -1,0 +1,72 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.state.MembershipView;
+import io.actd.protocol.api.Member;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Tells the transport the members and their addresses, as applied, and notices when this member was removed. To be run at the
+ * start and whenever the table of members has changed.
+ */
+final class PeerListUpdater implements Runnable {
+    private final long self;
+    private final MembershipView members;
+    private final List<Member> initialMembers;
+    private final PeerTransport peers;
+    private final PeerConnections connections;
+    private final Runnable onRemoved;
+    private volatile List<String> ownPeerUrls;
+
+    PeerListUpdater(
+            MemberConfig config,
+            MembershipView members,
+            PeerTransport peers,
+            PeerConnections connections,
+            Runnable onRemoved) {
+        this.self = config.self().getID();
+        this.members = members;
+        this.initialMembers = config.initialMembers();
+        this.peers = peers;
+        this.connections = connections;
+        this.onRemoved = onRemoved;
+        this.ownPeerUrls = config.self().getPeerURLsList();
+    }
+
+    /** From the last membership that had this member; the flags may differ at a restart. */
+    List<String> ownPeerUrls() {
+        return ownPeerUrls;
+    }
+
+    @Override
+    public void run() {
+        var applied = members.all();
+        var known = applied.isEmpty() ? initialMembers : applied;
+        var ids = new HashSet<Long>();
+        var addresses = new ArrayList<PeerAddress>();
+        for (var member : known) {
+            ids.add(member.getID());
+            if (member.getID() == self) ownPeerUrls = member.getPeerURLsList();
+            // An update may have removed all its URLs (spec M-9): then it can not be reached.
+            if (member.getPeerURLsCount() > 0) {
+                addresses.add(new PeerAddress(member.getID(), member.getPeerURLsList()));
+            }
+        }
+        peers.members(addresses);
+        connections.retain(ids);
+        if (members.wasRemoved(self)) onRemoved.run();
+    }
+
+    /**
+     * Tells the transport the address of a sender that is not among the applied members. Unless it was removed, it must have
+     * joined since. Called on any thread.
+     */
+    void introduce(PeerAddress sender) {
+        long id = sender.memberId();
+        if (members.find(id) == null && !members.wasRemoved(id)) peers.introduce(sender);
+    }
+}

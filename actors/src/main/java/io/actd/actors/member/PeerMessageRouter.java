@@ -1,0 +1,86 @@
+package io.actd.actors.member;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.corruption.CorruptionChecker;
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerListener;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.role.RaftNode;
+import io.actd.actors.snapshot.SnapshotReceiver;
+import io.actd.raft.Message;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands messages of other members to the actors they are for. It is no actor itself, which saves a hand-off for each message.
+ *
+ * <p>Until the actors are attached it drops every message, as if the process had not started yet.
+ */
+final class PeerMessageRouter implements PeerListener {
+    /**
+     * The actors that messages go to.
+     *
+     * @param corruption checks the store
+     * @param introductions gets the addresses that senders give for themselves; must not block
+     */
+    record Rooms(
+            ActorRef<RaftNode.Command> raftNode,
+            ActorRef<LeaderForwarder.Command> forwarder,
+            ActorRef<SnapshotReceiver.Command> receiver,
+            ActorRef<CorruptionChecker.Command> corruption,
+            Consumer<PeerAddress> introductions) {}
+
+    private final PeerConnections connections;
+    private final PeerVersions versions;
+    private volatile @Nullable Rooms rooms;
+
+    PeerMessageRouter(PeerConnections connections, PeerVersions versions) {
+        this.versions = versions;
+        this.connections = connections;
+    }
+
+    void attach(Rooms all) {
+        rooms = all;
+    }
+
+    @Override
+    public void received(PeerMessage message) {
+        connections.heard(message.from());
+        var to = rooms;
+        if (to == null) return;
+        switch (message) {
+            case PeerMessage.Raft raft -> to.raftNode().tell(new RaftNode.Receive(raft.message()));
+            case PeerMessage.LeaderQuestion question -> to.forwarder().tell(new LeaderForwarder.Asked(question));
+            case PeerMessage.LeaderAnswer answer -> to.forwarder().tell(new LeaderForwarder.Answered(answer));
+            case PeerMessage.Leaving leaving -> {
+                connections.left(leaving.from());
+                versions.left(leaving.from());
+                to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
+            }
+            case PeerMessage.Refused refused -> to.raftNode().tell(new RaftNode.Refused(refused));
+            case PeerMessage.Repeated repeated -> to.raftNode().tell(new RaftNode.Repeated(repeated.proposal()));
+            case PeerMessage.Alive alive -> {
+                versions.heard(alive.from(), alive.version());
+                if (!alive.peerUrls().isEmpty())
+                    to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
+            }
+            case PeerMessage.StoreCheck check -> to.corruption().tell(new CorruptionChecker.Heard(check));
+            case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
+            case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
+        }
+    }
+
+    @Override
+    public void lost(long peer) {
+        var to = rooms;
+        if (to != null) to.raftNode().tell(new RaftNode.Lost(peer));
+    }
+
+    @Override
+    public void unsent(PeerMessage message) {
+        var to = rooms;
+        if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
+            to.raftNode().tell(new RaftNode.Unsent(proposal));
+    }
+}

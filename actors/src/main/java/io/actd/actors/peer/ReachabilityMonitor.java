@@ -1,0 +1,242 @@
+package io.actd.actors.peer;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins the Pekko cluster of the members and keeps a {@link Reachability} of it.
+ *
+ * <p>A member announces its address when it connects; until then the address is derived from its peer URLs. The seed nodes are the
+ * addresses of the members, the lowest member id first. That member founds the Pekko cluster
+ * if it finds none. A peer that becomes unreachable is reported to the {@link PeerListener} as lost, no more. A node is
+ * downed only if it is also no member any more and stays unreachable for a while.
+ */
+final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMonitor.Command> {
+    sealed interface Command {}
+
+    /** The members in the applied membership. */
+    record Members(Collection<PeerAddress> members) implements Command {}
+
+    /** @param arteryUrl empty if that member takes no part in the Pekko cluster */
+    record Announced(long memberId, String arteryUrl) implements Command {}
+
+    private record MemberSeen(ClusterEvent.MemberEvent event) implements Command {}
+
+    private record ReachabilitySeen(ClusterEvent.ReachabilityEvent event) implements Command {}
+
+    private record Quarantined(Address by) implements Command {}
+
+    private record Forget(UniqueAddress removed) implements Command {}
+
+    private final long selfId;
+    private final TimerScheduler<Command> timers;
+    private final Cluster cluster;
+    private final Consumer<Reachability> onSight;
+    private final PeerListener listener;
+    private final PeerMetrics metrics;
+    private final Duration forgetAfter;
+    private final Map<UniqueAddress, Member> seen = new HashMap<>();
+    private final Set<UniqueAddress> unreachable = new HashSet<>();
+    private Map<Long, Address> peers = Map.of();
+    private Collection<PeerAddress> members = List.of();
+    private final Map<Long, String> announced = new HashMap<>();
+    private List<Address> seeds = List.of();
+    private Reachability sight = Reachability.NONE;
+
+    private ReachabilityMonitor(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            long selfId,
+            Consumer<Reachability> onSight,
+            PeerListener listener,
+            PeerMetrics metrics) {
+        super(context);
+        context.setLoggerName(ReachabilityMonitor.class); // with timers the logger would get another name
+        this.selfId = selfId;
+        this.timers = timers;
+        this.onSight = onSight;
+        this.listener = listener;
+        this.metrics = metrics;
+        this.forgetAfter = context.getSystem().settings().config().getDuration("actd.peer.forget-removed-after");
+        this.cluster = Cluster.get(context.getSystem());
+        cluster.subscriptions()
+                .tell(Subscribe.create(
+                        context.messageAdapter(ClusterEvent.MemberEvent.class, MemberSeen::new),
+                        ClusterEvent.MemberEvent.class));
+        cluster.subscriptions()
+                .tell(Subscribe.create(
+                        context.messageAdapter(ClusterEvent.ReachabilityEvent.class, ReachabilitySeen::new),
+                        ClusterEvent.ReachabilityEvent.class));
+        context.getSystem()
+                .eventStream()
+                .tell(new EventStream.Subscribe<>(
+                        ThisActorSystemQuarantinedEvent.class,
+                        context.messageAdapter(
+                                ThisActorSystemQuarantinedEvent.class,
+                                event -> new Quarantined(event.remoteAddress().address()))));
+    }
+
+    /** @param onSight called with each new view of the cluster, on the actor's thread */
+    static Behavior<Command> create(
+            long selfId, Consumer<Reachability> onSight, PeerListener listener, PeerMetrics metrics) {
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new ReachabilityMonitor(context, timers, selfId, onSight, listener, metrics)));
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+        switch (command) {
+            case Members(Collection<PeerAddress> applied) -> onMembers(applied);
+            case Announced(long memberId, String arteryUrl) -> onAnnounced(memberId, arteryUrl);
+            case MemberSeen(ClusterEvent.MemberEvent event) -> onMember(event.member());
+            case ReachabilitySeen(ClusterEvent.ReachabilityEvent event) -> onReachability(event);
+            case Quarantined(Address by) ->
+                getContext()
+                        .getLog()
+                        .warn(
+                                "{} has quarantined this actor system: Pekko Cluster's view is stale until this member restarts. Raft is not affected",
+                                by);
+            case Forget(UniqueAddress removed) -> onForget(removed);
+        }
+        publish();
+        return this;
+    }
+
+    private void onMembers(Collection<PeerAddress> applied) {
+        members = applied;
+        announced.keySet().retainAll(applied.stream().map(PeerAddress::memberId).toList());
+        updateAddresses();
+    }
+
+    private void onAnnounced(long memberId, String arteryUrl) {
+        announced.put(memberId, arteryUrl);
+        updateAddresses();
+    }
+
+    private void updateAddresses() {
+        var system = getContext().getSystem();
+        boolean isolated = PeerConfig.arteryUrl(system.settings().config()).isEmpty();
+        var self = cluster.selfMember().address();
+        var addresses = new HashMap<Long, Address>();
+        for (var member : members) {
+            long id = member.memberId();
+            var urls = announced.containsKey(id)
+                    ? List.of(announced.get(id))
+                    : member.peerUrls().stream().sorted().toList();
+            if (id == selfId) addresses.put(id, self);
+            else if (!isolated) PeerUrl.forArtery(urls).ifPresent(url -> addresses.put(id, url.address(system.name())));
+        }
+        peers = addresses;
+        var current = ids().stream().map(peers::get).distinct().toList();
+        if (!sight.joined() && !current.isEmpty() && !current.equals(seeds)) {
+            seeds = current;
+            cluster.manager().tell(new JoinSeedNodes(seeds));
+        }
+        unreachable.forEach(this::considerForgetting);
+    }
+
+    private List<Long> ids() {
+        return peers.keySet().stream().sorted(Long::compareUnsigned).toList();
+    }
+
+    private void onMember(Member member) {
+        if (!member.status().equals(MemberStatus.removed())) {
+            seen.put(member.uniqueAddress(), member);
+            return;
+        }
+        seen.remove(member.uniqueAddress());
+        unreachable.remove(member.uniqueAddress());
+        timers.cancel(member.uniqueAddress());
+    }
+
+    private void onReachability(ClusterEvent.ReachabilityEvent event) {
+        var address = event.member().uniqueAddress();
+        switch (event) {
+            case ClusterEvent.UnreachableMember lost -> {
+                unreachable.add(address);
+                considerForgetting(address);
+            }
+            default -> {
+                unreachable.remove(address);
+                timers.cancel(address);
+            }
+        }
+    }
+
+    private void considerForgetting(UniqueAddress away) {
+        if (!peers.isEmpty() && !peers.containsValue(away.address()) && !timers.isTimerActive(away)) {
+            timers.startSingleTimer(away, new Forget(away), forgetAfter);
+        }
+    }
+
+    private void onForget(UniqueAddress removed) {
+        if (!unreachable.contains(removed) || peers.containsValue(removed.address())) return;
+        getContext().getLog().info("{} is no member any more and unreachable: forgotten", removed.address());
+        cluster.manager().tell(new Down(removed.address()));
+    }
+
+    private void publish() {
+        var self = cluster.selfMember().uniqueAddress();
+        var list = new ArrayList<Reachability.Peer>();
+        for (long id : ids()) {
+            var address = peers.get(id);
+            if (address == null || address.equals(self.address())) continue;
+            var member = latest(address);
+            boolean reachable = member != null
+                    && !member.status().equals(MemberStatus.down())
+                    && !unreachable.contains(member.uniqueAddress());
+            var state = member == null ? "Absent" : member.status().toString();
+            list.add(new Reachability.Peer(id, address.toString(), state, reachable));
+        }
+        var before = sight;
+        sight = new Reachability(seen.containsKey(self), list);
+        onSight.accept(sight);
+        for (var peer : before.peers()) if (!peers.containsKey(peer.memberId())) metrics.peerGone(peer.memberId());
+        for (var peer : list) if (peer.reachable() != before.reaches(peer.memberId())) tell(peer);
+    }
+
+    /** The node at that address. If the Pekko cluster knows several, one that is not down. */
+    private @Nullable Member latest(Address address) {
+        return seen.values().stream()
+                .filter(member -> member.address().equals(address))
+                .max(Comparator.comparing((Member member) -> !member.status().equals(MemberStatus.down())))
+                .orElse(null);
+    }
+
+    private void tell(Reachability.Peer peer) {
+        getContext()
+                .getLog()
+                .info(
+                        "member {} at {} is {}",
+                        Long.toHexString(peer.memberId()),
+                        peer.address(),
+                        peer.reachable() ? "reachable" : "unreachable");
+        metrics.reachable(peer.memberId(), peer.reachable());
+        if (!peer.reachable()) listener.lost(peer.memberId());
+    }
+}

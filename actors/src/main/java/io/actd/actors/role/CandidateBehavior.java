@@ -1,0 +1,30 @@
+package io.actd.actors.role;
+
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Asks for votes, or first for pre-votes (§5.2, thesis §9.6). Holds a bounded number of clients' requests meanwhile.
+ */
+final class CandidateBehavior extends RoleBehavior {
+    private final EffectExecutor effects;
+
+    CandidateBehavior(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+        super(context);
+        this.effects = effects;
+    }
+
+    @Override
+    public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
+        switch (command) {
+            case RaftNode.Propose propose -> effects.intake().hold(propose.command());
+            case RaftNode.Read read -> effects.intake().add(read);
+            case RaftNode.Shared shared -> effects.on(shared);
+        }
+        return switch (effects.status().role()) {
+            case PRE_CANDIDATE, CANDIDATE -> this;
+            case FOLLOWER -> new FollowerBehavior(getContext(), effects).next();
+            case LEADER -> LeaderBehavior.elected(getContext(), effects);
+        };
+    }
+}

@@ -1,0 +1,115 @@
+package io.actd.actors.role;
+
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.applier.PendingResponses;
+import io.actd.actors.peer.PeerMessage.Repeated;
+import io.actd.persistence.state.Command;
+import io.actd.raft.Entry;
+import io.actd.raft.Message.ForwardedProposal;
+import io.actd.raft.Payload;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Batches of proposals that a follower passed on to the leader and has not seen applied. A connection that breaks loses
+ * its messages silently, so a lost batch is sent again, unchanged. A leader that has it already drops it
+ * ({@link ProposalDeduplicator}).
+ *
+ * <p>The leader takes batches in the order in which they were sent, and they are applied in that order. So a batch is
+ * lost if a later one is done before it. It may be lost if no batch was done for a second while it waited.
+ *
+ * <p>Holds ids only; the commands are in {@link PendingResponses}, which bounds them.
+ */
+final class ForwardedProposals {
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final class Batch {
+        final long to;
+        final long term;
+        final long[] requestIds;
+        long sentNanos;
+        boolean repeated;
+
+        Batch(ForwardedProposal proposal, long sentNanos) {
+            this.to = proposal.to();
+            this.term = proposal.term();
+            this.sentNanos = sentNanos;
+            var payloads = proposal.payloads();
+            requestIds = new long[payloads.size()];
+            for (int i = 0; i < requestIds.length; i++) requestIds[i] = Command.requestIdOf(payloads.get(i));
+        }
+    }
+
+    private final long self;
+    private final PendingResponses pending;
+    private final Consumer<Repeated> network;
+    private final Deque<Batch> batches = new ArrayDeque<>();
+    /** When a batch was last seen done. */
+    private long doneNanos;
+
+    ForwardedProposals(long self, PendingResponses pending, Consumer<Repeated> network) {
+        this.self = self;
+        this.pending = pending;
+        this.network = network;
+    }
+
+    /** This batch is on its way to the leader. */
+    void sent(ForwardedProposal proposal, long nowNanos) {
+        if (proposal.type() == Entry.Type.NORMAL && Repeated.isPossible(proposal.payloads()))
+            batches.addLast(new Batch(proposal, nowNanos));
+    }
+
+    /**
+     * Handles a batch whose first attempt never left this process. Returns its commands, to be proposed anew; none if
+     * the leader may have them from a later attempt.
+     */
+    List<Command> takeBack(ForwardedProposal unsent) {
+        var ids = new Batch(unsent, 0).requestIds;
+        boolean repeated = batches.stream()
+                .anyMatch(batch -> batch.repeated && batch.term == unsent.term() && batch.requestIds[0] == ids[0]);
+        return repeated ? List.of() : commands(unsent.term(), ids);
+    }
+
+    /** All these commands, or none if one of them is done or was proposed in another term. */
+    private List<Command> commands(long term, long[] requestIds) {
+        var commands = new ArrayList<Command>(requestIds.length);
+        for (long id : requestIds) {
+            var command = pending.proposedIn(term, id);
+            if (command == null) return List.of();
+            commands.add(command);
+        }
+        return commands;
+    }
+
+    /** Sends lost batches again. */
+    void tick(RaftStatus status, long nowNanos) {
+        boolean laterIsDone = false;
+        var lost = new ArrayList<Batch>();
+        for (var newestFirst = batches.descendingIterator(); newestFirst.hasNext(); ) {
+            var batch = newestFirst.next();
+            if (batch.term != status.term() || !pending.isProposedIn(batch.term, batch.requestIds[0])) {
+                newestFirst.remove();
+                laterIsDone = true;
+                doneNanos = nowNanos;
+                continue;
+            }
+            boolean waits = nowNanos - batch.sentNanos >= PATIENCE_NANOS;
+            boolean noneIsDone = nowNanos - doneNanos >= PATIENCE_NANOS;
+            if (laterIsDone ? waits || !batch.repeated : waits && noneIsDone) lost.add(batch);
+        }
+        for (var batch : lost.reversed()) sayAgain(batch, nowNanos);
+    }
+
+    private void sayAgain(Batch batch, long nowNanos) {
+        var commands = commands(batch.term, batch.requestIds);
+        if (commands.isEmpty()) return; // a part is done, so the leader has the whole batch
+        batch.sentNanos = nowNanos;
+        batch.repeated = true;
+        List<Payload> payloads = List.copyOf(commands);
+        network.accept(new Repeated(new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, payloads)));
+    }
+}

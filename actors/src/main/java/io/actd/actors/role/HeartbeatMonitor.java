@@ -1,0 +1,81 @@
+package io.actd.actors.role;
+
+import io.actd.actors.api.MemberMetrics;
+import io.actd.persistence.environment.Clock;
+import io.actd.raft.Message;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+
+/**
+ * Checks that a leader's heartbeats leave in time (spec OP-105), and measures how long the answers take. For each peer
+ * only the oldest heartbeat under way is timed. If it is not answered within an election timeout, it counts as lost,
+ * not as slow.
+ */
+final class HeartbeatMonitor {
+    /** A heartbeat is late after this many intervals. */
+    private static final int LATE = 2;
+
+    private static final class Peer {
+        long sentNanos;
+        /** When the timed heartbeat was sent; valid only until it is {@code answered}. */
+        long timedNanos;
+
+        boolean answered = true;
+
+        Peer(long nowNanos) {
+            sentNanos = nowNanos;
+        }
+    }
+
+    private final Map<Long, Peer> peers = new HashMap<>();
+    private final MemberMetrics metrics;
+    private final Clock clock;
+    private final Logger log;
+    private final long lateNanos;
+    private final long lostNanos;
+
+    /**
+     * @param interval time between two heartbeats
+     * @param lost time after which an unanswered heartbeat counts as lost
+     */
+    HeartbeatMonitor(MemberMetrics metrics, Clock clock, Logger log, Duration interval, Duration lost) {
+        this.metrics = metrics;
+        this.clock = clock;
+        this.log = log;
+        this.lateNanos = LATE * interval.toNanos();
+        this.lostNanos = lost.toNanos();
+    }
+
+    void sent(Message.Heartbeat heartbeat) {
+        long now = clock.nanoTime();
+        var peer = peers.computeIfAbsent(heartbeat.to(), id -> new Peer(now));
+        if (now - peer.sentNanos > lateNanos) {
+            metrics.heartbeatLate();
+            log.atWarn()
+                    .addKeyValue("to", Long.toHexString(heartbeat.to()))
+                    .addKeyValue("exceeded-duration", Duration.ofNanos(now - peer.sentNanos - lateNanos))
+                    .log("leader failed to send out heartbeat on time; took too long, leader is overloaded likely from"
+                            + " slow disk");
+        }
+        peer.sentNanos = now;
+        if (peer.answered || now - peer.timedNanos > lostNanos) {
+            peer.answered = false;
+            peer.timedNanos = now;
+        }
+    }
+
+    void answered(Message.HeartbeatReply reply) {
+        var peer = peers.get(reply.from());
+        if (peer == null || peer.answered) return;
+        peer.answered = true;
+        long nanos = clock.nanoTime() - peer.timedNanos;
+        if (nanos <= lostNanos) metrics.roundTrip(reply.from(), nanos);
+    }
+
+    /** This member leads no longer and sends no heartbeats. */
+    void stop() {
+        peers.clear();
+    }
+}

@@ -1,0 +1,51 @@
+package io.actd.actors.role;
+
+import io.actd.actors.lease.Lessor;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** Leads (§5.3): takes clients' requests, and has the lessor work for as long as this member leads. */
+final class LeaderBehavior extends RoleBehavior {
+    private final EffectExecutor effects;
+
+    private LeaderBehavior(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+        super(context);
+        this.effects = effects;
+    }
+
+    static LeaderBehavior elected(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+        var status = effects.status();
+        effects.parts().lessor().tell(new Lessor.Promoted(status.term()));
+        var leader = new LeaderBehavior(context, effects);
+        effects.gather();
+        return leader;
+    }
+
+    @Override
+    public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
+        switch (command) {
+            case RaftNode.Propose propose -> effects.intake().add(propose.command());
+            case RaftNode.Read read -> effects.intake().add(read);
+            case RaftNode.Shared shared -> effects.on(shared);
+        }
+        return switch (effects.status().role()) {
+            case LEADER -> {
+                effects.gather();
+                yield this;
+            }
+            case FOLLOWER -> {
+                deposed();
+                yield new FollowerBehavior(getContext(), effects).next();
+            }
+            case PRE_CANDIDATE, CANDIDATE -> {
+                deposed();
+                yield new CandidateBehavior(getContext(), effects);
+            }
+        };
+    }
+
+    private void deposed() {
+        effects.stopLeading();
+        effects.parts().lessor().tell(Lessor.Demoted.INSTANCE);
+    }
+}

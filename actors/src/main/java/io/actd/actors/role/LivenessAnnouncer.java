@@ -1,0 +1,59 @@
+package io.actd.actors.role;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerTransport;
+import io.actd.persistence.state.MembershipView;
+import io.actd.protocol.ServerVersion;
+import io.actd.raft.Membership;
+import io.actd.raft.RaftConfig;
+import java.util.List;
+import java.util.SortedSet;
+
+/**
+ * Tells the other members twice per election timeout that this one is alive, with its version (spec OP-53) and its peer
+ * URLs. Followers would otherwise never hear from each other and could not judge which members are healthy (spec
+ * OP-55). A leader tells this only to members it does not hear, since the others get its heartbeats. A member that was
+ * away while the leader joined learns its address in no other way.
+ */
+final class LivenessAnnouncer {
+    private final PeerTransport peers;
+    private final PeerConnections connections;
+    private final MembershipView members;
+    private final long self;
+    private final ServerVersion version;
+    private final int periodTicks;
+    private int ticks;
+
+    static LivenessAnnouncer of(RaftNodeDependencies parts) {
+        return new LivenessAnnouncer(parts, parts.raft());
+    }
+
+    private LivenessAnnouncer(RaftNodeDependencies parts, RaftConfig rules) {
+        this.peers = parts.peers();
+        this.connections = parts.connections();
+        this.members = parts.state().members();
+        this.self = rules.self();
+        this.version = parts.version();
+        this.periodTicks = Math.max(1, rules.electionTicks() / 2);
+        // The first message leaves with the first tick: others may be waiting for it.
+        this.ticks = periodTicks - 1;
+    }
+
+    void tick(RaftStatus status, Membership membership) {
+        if (++ticks < periodTicks) return;
+        ticks = 0;
+        var own = members.find(self);
+        List<String> urls = own == null ? List.of() : own.getPeerURLsList();
+        tell(membership.voters(), status.isLeader(), urls);
+        tell(membership.learners(), status.isLeader(), urls);
+    }
+
+    private void tell(SortedSet<Long> others, boolean onlySilent, List<String> urls) {
+        for (long other : others) {
+            if (other == self || (onlySilent && connections.isConnected(other))) continue;
+            peers.send(new PeerMessage.Alive(self, other, version, urls));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.actd.actors.role;
+
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Base of all behaviours of the {@link RaftNode}, which fails if its log writer or its applier fails. */
+abstract class RoleBehavior extends AbstractMatchingBehavior<RaftNode.Command> {
+    RoleBehavior(ActorContext<RaftNode.Command> context) {
+        super(context);
+    }
+
+    @Override
+    public final Behavior<RaftNode.Command> onSignal(Signal signal) {
+        if (signal instanceof ChildFailed failed) {
+            throw new IllegalStateException(failed.getRef().path().name() + " failed", failed.cause());
+        }
+        return Behaviors.unhandled();
+    }
+}

@@ -1,0 +1,46 @@
+package io.actd.actors.role;
+
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.protocol.EtcdError;
+import io.actd.raft.Membership;
+import java.util.HashSet;
+
+/**
+ * Tells why a proposal was not applied within the request timeout T, as far as this member knows (spec errors.md §6).
+ */
+final class TimeoutClassifier {
+    private final PeerConnections connections;
+    private final long self;
+    private final long leaderFailureNanos;
+    private long leaderKnownNanos;
+
+    /** @param electionTimeoutNanos a proposal that waited less than two of these for a leader fell into an election */
+    TimeoutClassifier(PeerConnections connections, long self, long electionTimeoutNanos) {
+        this.connections = connections;
+        this.self = self;
+        this.leaderFailureNanos = 2 * electionTimeoutNanos;
+    }
+
+    /** The present leader has just become known. */
+    void leaderKnown(long nowNanos) {
+        leaderKnownNanos = nowNanos;
+    }
+
+    EtcdError of(long askedNanos, long nowNanos, RaftStatus status, Membership membership) {
+        if (!status.hasLeader()) return EtcdError.TIMEOUT;
+        long beforeLeader = leaderKnownNanos - askedNanos;
+        if (beforeLeader > 0 && beforeLeader < leaderFailureNanos) return EtcdError.TIMEOUT_LEADER_FAIL;
+        long age = nowNanos - askedNanos;
+        boolean connected = status.isLeader()
+                ? connectedToQuorum(age, membership)
+                : connections.connectedNanos(status.leader()) >= age;
+        return connected ? EtcdError.TIMEOUT : EtcdError.TIMEOUT_CONNECTION_LOST;
+    }
+
+    private boolean connectedToQuorum(long forNanos, Membership membership) {
+        var others = new HashSet<>(membership.voters());
+        int own = others.remove(self) ? 1 : 0;
+        return own + connections.count(others, forNanos) >= membership.quorum();
+    }
+}

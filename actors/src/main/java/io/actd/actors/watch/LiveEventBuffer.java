@@ -1,0 +1,51 @@
+package io.actd.actors.watch;
+
+import io.actd.actors.watch.WatchStream.Delivery;
+import io.actd.persistence.mvcc.RevisionEvents;
+import java.util.List;
+
+/**
+ * Live deliveries that a stream keeps for watches that are still reading history. Bounded for the stream as a whole.
+ */
+final class LiveEventBuffer {
+    private final WatchSettings settings;
+    private int count;
+    private long bytes;
+
+    LiveEventBuffer(WatchSettings settings) {
+        this.settings = settings;
+    }
+
+    /** False if there is no room. */
+    boolean hold(Watcher watch, Delivery delivery) {
+        long size = heapBytes(delivery);
+        if (count >= settings.heldDeliveries() || bytes + size > settings.fair(settings.heldBytes())) return false;
+        watch.held.add(delivery);
+        count++;
+        bytes += size;
+        settings.waiting().take(size);
+        return true;
+    }
+
+    private static long heapBytes(Delivery delivery) {
+        return delivery.bytes() + (long) delivery.events().size() * RevisionEvents.EVENT_OVERHEAD_BYTES;
+    }
+
+    /** Takes out the deliveries held for a watch, in order. */
+    List<Delivery> take(Watcher watch) {
+        var taken = List.copyOf(watch.held);
+        watch.held.clear();
+        count -= taken.size();
+        for (var delivery : taken) {
+            bytes -= heapBytes(delivery);
+            settings.waiting().free(heapBytes(delivery));
+        }
+        return taken;
+    }
+
+    /** The stream has ended. */
+    void close() {
+        settings.waiting().free(bytes);
+        bytes = 0;
+    }
+}

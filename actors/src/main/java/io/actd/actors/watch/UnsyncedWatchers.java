@@ -1,0 +1,97 @@
+package io.actd.actors.watch;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The watches of one stream that have history to read, and the page that is being read for some of them. */
+final class UnsyncedWatchers {
+    private final WatchSettings settings;
+    private final Set<Watcher> behind = new LinkedHashSet<>();
+    /** The watches whose next revision is too large for a page. They take turns, and are not in {@link #behind}. */
+    private final Set<Watcher> beforeLarge = new LinkedHashSet<>();
+    /** The watches for which a page is being read, in the order of its parts; null if no page is. */
+    private @Nullable List<Watcher> reading;
+    /** Taken from the memory of all streams for that page. */
+    private long pageBytes;
+
+    UnsyncedWatchers(WatchSettings settings) {
+        this.settings = settings;
+    }
+
+    int size() {
+        return behind.size() + beforeLarge.size();
+    }
+
+    boolean contains(Watcher watch) {
+        return behind.contains(watch);
+    }
+
+    void add(Watcher watch) {
+        behind.add(watch);
+    }
+
+    void remove(Watcher watch) {
+        behind.remove(watch);
+        beforeLarge.remove(watch);
+    }
+
+    /** The next revision of the watch has to be sent as a {@link RevisionFragmenter}. */
+    void addLarge(Watcher watch) {
+        behind.remove(watch);
+        beforeLarge.add(watch);
+    }
+
+    /** The watch that has waited longest since {@link #addLarge}; null if there is none. */
+    @Nullable
+    Watcher nextLarge() {
+        return beforeLarge.isEmpty() ? null : beforeLarge.iterator().next();
+    }
+
+    /** The next page, for watches that are about equally far behind; null if there is none to read now. */
+    @Nullable
+    HistoryScan beginPage(int maxWatches) {
+        if (reading != null || behind.isEmpty() || maxWatches <= 0) return null;
+        var together = new ArrayList<Watcher>();
+        var parts = new ArrayList<HistoryScan.Part>();
+        long first = mostUrgent().next;
+        for (var watch : behind) {
+            if (Math.abs(watch.next - first) >= settings.pageRevisions()) continue;
+            together.add(watch);
+            parts.add(new HistoryScan.Part(watch.spec, watch.next));
+            if (together.size() == maxWatches) break;
+        }
+        reading = together;
+        pageBytes = settings.fair(settings.pageBytes());
+        settings.waiting().take(pageBytes);
+        return new HistoryScan(List.copyOf(parts), settings.pageRevisions(), pageBytes);
+    }
+
+    /**
+     * A watch that holds live events comes first, so that they do not become too many. Otherwise the watch that has
+     * waited longest.
+     */
+    private Watcher mostUrgent() {
+        for (var watch : behind) {
+            if (watch.state == Watcher.State.HOLDING) return watch;
+        }
+        return behind.iterator().next();
+    }
+
+    /** The page is read: returns its watches in the order of its parts. Some may have been cancelled meanwhile. */
+    List<Watcher> endPage() {
+        if (reading == null) throw new IllegalStateException("no page was being read");
+        var done = reading;
+        reading = null;
+        releasePage();
+        return done;
+    }
+
+    /** Returns the memory for the page that is being read, if there is one. */
+    void releasePage() {
+        settings.waiting().free(pageBytes);
+        pageBytes = 0;
+    }
+}

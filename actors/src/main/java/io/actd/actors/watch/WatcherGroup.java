@@ -1,0 +1,179 @@
+package io.actd.actors.watch;
+
+import io.actd.actors.watch.WatchStream.Delivery;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.mvcc.Event;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key ranges of the synced watches of all streams. Watches of the same range share one entry and one list of
+ * events. So the cost of a revision depends on the ranges it touches and their watches, not on the number of all
+ * watches.
+ */
+final class WatcherGroup {
+    /** Heap of one delivery, and of one entry in its list of events. */
+    private static final int DELIVERY_BYTES = 48;
+
+    private static final int REFERENCE_BYTES = 8;
+
+    private final KeyRangeMap<Interest> interests = new KeyRangeMap<>();
+    private final List<Interest> touched = new ArrayList<>();
+    /** Heap of all deliveries that are gathered or not yet handled, without their events. */
+    private long routingBytes;
+
+    /** A watch stream as the hub sees it. */
+    static final class Listener {
+        final ActorRef<WatchStream.Command> stream;
+        final WatchResponseSink outlet;
+        private final Map<Long, Registration> registrations = new LinkedHashMap<>();
+        /** Deliveries of the batch at hand. */
+        private List<Delivery> deliveries = new ArrayList<>();
+
+        private long deliveryBytes;
+        /** This listener's part of {@link WatcherGroup#routingBytes}. */
+        private long routingBytes;
+        /** Live messages sent to the stream and not yet handled by it, and their bytes. */
+        int unhandledMessages;
+
+        long unhandledBytes;
+        /** As last reported by the stream. */
+        int watches;
+
+        int slowWatches;
+
+        Listener(ActorRef<WatchStream.Command> stream, WatchResponseSink outlet) {
+            this.stream = stream;
+            this.outlet = outlet;
+        }
+
+        boolean listens() {
+            return !registrations.isEmpty();
+        }
+
+        long deliveryBytes() {
+            return deliveryBytes;
+        }
+
+        /** The deliveries of this batch; the next batch begins empty. */
+        List<Delivery> takeDeliveries() {
+            var taken = deliveries;
+            deliveries = new ArrayList<>();
+            deliveryBytes = 0;
+            return taken;
+        }
+    }
+
+    private record Registration(Listener listener, long number, Interest interest) {}
+
+    /** A key range with at least one watch. */
+    private static final class Interest {
+        final KeyRange range;
+        final Set<Registration> registrations = new LinkedHashSet<>(2);
+        /** Events of the revision at hand. */
+        @Nullable
+        List<Event> events;
+
+        Interest(KeyRange range) {
+            this.range = range;
+        }
+    }
+
+    /** From now on the listener gets the events of the range, under a number that it has chosen. */
+    void join(Listener listener, long number, KeyRange range) {
+        var interest = interests.computeIfAbsent(range, () -> new Interest(range));
+        var registration = new Registration(listener, number, interest);
+        interest.registrations.add(registration);
+        listener.registrations.put(number, registration);
+    }
+
+    /** Ends the registration with this number. Unknown numbers are ignored. */
+    void leave(Listener listener, long number) {
+        var registration = listener.registrations.remove(number);
+        if (registration != null) forget(registration);
+    }
+
+    void leaveAll(Listener listener) {
+        listener.registrations.values().forEach(this::forget);
+        listener.registrations.clear();
+    }
+
+    private void forget(Registration registration) {
+        var interest = registration.interest();
+        interest.registrations.remove(registration);
+        if (interest.registrations.isEmpty()) interests.remove(interest.range);
+    }
+
+    /** True if there is no registration. */
+    boolean isEmpty() {
+        return interests.isEmpty();
+    }
+
+    /**
+     * Adds one delivery for each watch the revision touches. Listeners that had no delivery yet are added to
+     * {@code reached}.
+     *
+     * @return false, with no delivery added, if all deliveries together would take more than {@code maxBytes} of heap
+     */
+    boolean gather(RevisionEvents revision, List<Listener> reached, long maxBytes) {
+        var room = new long[] {maxBytes - routingBytes};
+        for (var event : revision.events()) {
+            if (room[0] < 0) break;
+            interests.forEachContaining(event.getKv().getKey(), interest -> {
+                long watches = interest.registrations.size();
+                if (interest.events == null) {
+                    interest.events = new ArrayList<>(1);
+                    touched.add(interest);
+                    room[0] -= watches * DELIVERY_BYTES;
+                }
+                interest.events.add(event);
+                room[0] -= watches * REFERENCE_BYTES;
+            });
+        }
+        boolean fits = room[0] >= 0;
+        for (var interest : touched) {
+            if (fits && interest.events != null) add(interest, revision.revision(), interest.events, reached);
+            interest.events = null;
+        }
+        touched.clear();
+        return fits;
+    }
+
+    private void add(Interest interest, long revision, List<Event> gathered, List<Listener> reached) {
+        var events = List.copyOf(gathered);
+        long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
+        for (var registration : interest.registrations) {
+            var listener = registration.listener();
+            if (listener.deliveries.isEmpty()) reached.add(listener);
+            listener.deliveries.add(new Delivery(registration.number(), revision, events, bytes));
+            listener.deliveryBytes += bytes;
+            listener.routingBytes += routingBytes(events);
+            routingBytes += routingBytes(events);
+        }
+    }
+
+    private static long routingBytes(List<Event> events) {
+        return DELIVERY_BYTES + (long) events.size() * REFERENCE_BYTES;
+    }
+
+    /** These deliveries of the listener are handled or dropped. */
+    void release(Listener listener, List<Delivery> deliveries) {
+        for (var delivery : deliveries) {
+            listener.routingBytes -= routingBytes(delivery.events());
+            routingBytes -= routingBytes(delivery.events());
+        }
+    }
+
+    /** The stream of the listener has ended. */
+    void remove(Listener listener) {
+        leaveAll(listener);
+        routingBytes -= listener.routingBytes;
+    }
+}

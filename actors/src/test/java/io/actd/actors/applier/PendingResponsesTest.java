@@ -1,0 +1,91 @@
+package io.actd.actors.applier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.MemoryBudgets.Budget;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The limit for waiting requests, and which commands may be proposed again. */
+class PendingResponsesTest {
+    private static final Outcome DONE = Outcome.refused(EtcdError.COMPACTED);
+
+    private final MemoryBudgets memory = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.PROPOSALS, 1000);
+    private final PendingResponses pending = new PendingResponses(5, memory);
+
+    private Command proposed(long requestId, long term) {
+        var command =
+                Command.of(InternalRaftRequest.newBuilder().setID(requestId).build());
+        assertTrue(pending.add(requestId, outcome -> {}, 0, 1, command));
+        pending.proposed(requestId, term);
+        return command;
+    }
+
+    private boolean add(long requestId, long heldBytes) {
+        return pending.add(requestId, outcome -> {}, 0, heldBytes);
+    }
+
+    @Test
+    void commandsTakeTooMuchMemory_nextIsNotAdmitted_untilOneIsAnswered() {
+        assertTrue(add(1, 600));
+        assertFalse(add(2, 600));
+        assertTrue(add(3, 400));
+        pending.complete(1, DONE);
+        assertTrue(add(4, 600));
+        assertEquals(1000, memory.of(Budget.PROPOSALS).heldBytes());
+        assertEquals(2, pending.size());
+    }
+
+    @Test
+    void tooManyWait_nextIsNotAdmitted_andHoldsNothing() {
+        for (int i = 1; i <= 5; i++) assertTrue(add(i, 1));
+        assertFalse(add(6, 1));
+        assertEquals(5, memory.of(Budget.PROPOSALS).heldBytes());
+    }
+
+    @Test
+    void whoeverGivesUp_holdsNothingMore() {
+        add(1, 600);
+        add(2, 300);
+        pending.uncertainUpTo(9);
+        assertEquals(2, pending.expire(1, sinceNanos -> EtcdError.TIMEOUT));
+        assertEquals(0, memory.of(Budget.PROPOSALS).heldBytes());
+    }
+
+    @Test
+    void proposedInEarlierTerms_andNotApplied_isLost_once() {
+        var second = proposed(2, 6);
+        var first = proposed(1, 5);
+        proposed(3, 7);
+        proposed(4, 0); // held here: no leader was asked
+        proposed(5, 5);
+        pending.complete(5, DONE);
+        assertEquals(List.of(first, second), pending.lostBefore(7));
+        assertEquals(List.of(), pending.lostBefore(7));
+    }
+
+    @Test
+    void onlyMeantForOneTerm_isNeverProposedAgain() {
+        assertTrue(pending.add(1, outcome -> {}, 0, 1));
+        pending.proposed(1, 5);
+        assertEquals(List.of(), pending.lostBefore(9));
+    }
+
+    /** The received store may contain the effect of such a command. Proposed again, it would have that effect twice. */
+    @Test
+    void proposedBeforeAStoreWasInstalled_isNeverProposedAgain() {
+        proposed(1, 5);
+        proposed(2, 6);
+        var later = proposed(3, 7);
+        pending.uncertainUpTo(6);
+        assertEquals(List.of(later), pending.lostBefore(9));
+        assertEquals(3, pending.size());
+    }
+}

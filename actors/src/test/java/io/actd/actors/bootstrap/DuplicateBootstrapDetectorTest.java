@@ -1,0 +1,86 @@
+package io.actd.actors.bootstrap;
+
+import static io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence.LIVE_CLUSTER;
+import static io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence.NONE;
+import static io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence.STALE_PEER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.actors.bootstrap.DuplicateBootstrapDetector.Evidence;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.protocol.api.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Each test changes one fact of a wiped first member that meets its running cluster. */
+class DuplicateBootstrapDetectorTest {
+    private static final String URL = "http://a:2380";
+
+    private Incarnation own = Incarnation.founded(Map.of(1L, 11L), 2_000);
+    private Set<Long> voters = Set.of(1L);
+    private Duration age = Duration.ofSeconds(5);
+    private long otherClusterId = 7;
+    private Incarnation other = Incarnation.founded(Map.of(1L, 10L), 1_000);
+    private String urlInOther = URL;
+    private long diskInOther = 10;
+    private boolean hasLeader = true;
+    private long uptimeSeconds = 1;
+
+    private Evidence evidence() {
+        var member = Member.newBuilder().setID(1).addPeerURLs(urlInOther).build();
+        var cluster = new ClusterDescription(otherClusterId, "", List.of(member), other, Map.of(1L, diskInOther));
+        return new DuplicateBootstrapDetector(7, own, 11, voters, Set.of(URL), age)
+                .evidence(new Described(cluster, false, false, hasLeader, uptimeSeconds));
+    }
+
+    @Test
+    void clusterWithALeader_isLive_howeverLateItMakesContact() {
+        age = Duration.ofDays(30);
+        assertEquals(LIVE_CLUSTER, evidence());
+    }
+
+    @Test
+    void peerWithoutALeader_isLiveOnlyIfItRanDuringARecentBootstrap() {
+        hasLeader = false;
+        assertEquals(STALE_PEER, evidence());
+        uptimeSeconds = Duration.ofDays(1).toSeconds();
+        assertEquals(LIVE_CLUSTER, evidence());
+        age = DuplicateBootstrapDetector.RECENT;
+        assertEquals(STALE_PEER, evidence());
+    }
+
+    @Test
+    void anotherClusterId_provesNothing() {
+        otherClusterId = 8;
+        assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void clusterThatHasRemovedThisMember_provesNothing() {
+        urlInOther = "http://b:2380";
+        assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void forcedOrRestoredHistory_neverStops() {
+        own = Incarnation.forced(5, 2_000);
+        assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void clusterThatHasGrown_neverStops() {
+        voters = Set.of(1L, 2L);
+        assertEquals(NONE, evidence());
+    }
+
+    @Test
+    void urlsThatWereOnlyAdded_countForAnOlderHistoryAlone() {
+        diskInOther = 0;
+        assertEquals(LIVE_CLUSTER, evidence());
+        other = Incarnation.forced(5, 3_000);
+        assertEquals(NONE, evidence());
+    }
+}

@@ -1,0 +1,111 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.actors.member.ExitReason;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.protocol.ServerVersion;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An actor that fails either goes on or ends its member. It is never missing while the member looks healthy. */
+class ActorFailureTest {
+    private static final String VERSION = ServerVersion.CURRENT.toString();
+    private static final int FAILURES = 5;
+
+    @TempDir
+    Path dir;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "auto-compactor"})
+    void exceptions_areSurvivedByWhoCanBeginAnew(String actor) {
+        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+            var member = cluster.member(1);
+            var failures = new AtomicInteger();
+            member.failpoints.arm("actor-" + actor, name -> {
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
+            });
+            cluster.all().forEach(TestMember::start);
+            ok(member.grant(7, 60));
+            TestCluster.await("failures", () -> {
+                ok(member.put("k", "before"));
+                return failures.get() > FAILURES;
+            });
+
+            long next = member.api().state().store().revision() + 1;
+            var seen = member.watch("k", next);
+            ok(member.put("k", "after"));
+            TestCluster.await("the event", () -> seen.equals(List.of("after")));
+            assertEquals(60, member.keepAlive(7).getTTL());
+        }
+    }
+
+    /** An actor of the network loses the message at hand, and the rules send it again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"peer", "cluster-view"})
+    void exceptions_areSurvivedByThoseWhoSpeakToPeers(String actor) {
+        try (var cluster = TestCluster.overSockets(dir, 1024)) {
+            var member = cluster.member(1);
+            var failures = new AtomicInteger();
+            member.failpoints.arm("actor-" + actor, name -> {
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
+            });
+            cluster.all().forEach(TestMember::start);
+            cluster.all().forEach(each -> ok(each.put("k", "by " + each)));
+            assertTrue(failures.get() > 0);
+            assertTrue(member.isUp());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "watch-hub",
+                "lessor",
+                "forwarder",
+                "publisher",
+                "auto-compactor",
+                "store-keeper",
+                "snapshot-receiver",
+                "raft-node",
+                "wal-writer",
+                "applier"
+            })
+    @Tag("soak")
+    void errors_endTheMember_whichSaysWhy(String actor) {
+        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+            var member = cluster.member(1);
+            var now = new AtomicBoolean();
+            member.failpoints.arm("actor-" + actor, name -> {
+                if (now.get()) throw new FailpointSchedule.Broken(name);
+            });
+            cluster.all().forEach(TestMember::start);
+            var api = member.api();
+            ok(member.put("k", "before"));
+
+            now.set(true);
+            cluster.member(2)
+                    .put("k", "meanwhile"); // something to do for all members; its leader may be the one that ends
+            assertEquals(ExitReason.FAILED, answered(api.ended().toCompletableFuture()));
+            var reason = reasons(Objects.requireNonNull(api.failure()));
+            assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
+            member.awaitEnd();
+            TestCluster.await("the others", () -> cluster.leader() != member);
+            ok(cluster.leader().put("k", "after"));
+        }
+    }
+
+    private static String reasons(Throwable failure) {
+        return failure.getCause() == null ? failure.toString() : failure + " " + reasons(failure.getCause());
+    }
+}

@@ -1,0 +1,130 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.ok;
+import static io.actd.actors.cluster.TestMember.refused;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.actors.peer.PeerMessage;
+import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.protocol.EtcdError;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Spec leases.md: the leader watches the time of leases, but clients may ask any member. */
+class ClusterLeaseTest {
+    @TempDir
+    Path dir;
+
+    @Test
+    void leaseOfAFollower_isKeptAliveThere_andExpiresOnce() { // spec L-5, L-10, L-13, L-16
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 2));
+            ok(follower.put("leased", "v", 7));
+            for (int i = 0; i < 3; i++) {
+                var answer = follower.keepAlive(7);
+                assertEquals(2, answer.getTTL());
+                assertEquals(follower.id, answer.getHeader().getMemberId()); // spec H-1
+                assertEquals(2, answer.getHeader().getRevision()); // spec H-2
+            }
+            var left = follower.timeToLive(7);
+            assertEquals(2, left.getGrantedTTL());
+            assertEquals(1, left.getKeysCount());
+            assertEquals(-1, follower.timeToLive(8).getTTL());
+
+            cluster.awaitAll("expired", m -> m.localValueOf("leased").isEmpty());
+            assertEquals(0, follower.keepAlive(7).getTTL()); // spec L-11
+            for (var member : cluster.all()) {
+                assertEquals(3, member.api().state().store().revision(), "expired once");
+                assertTrue(member.api().state().leases().all().isEmpty());
+            }
+        }
+    }
+
+    @Test
+    void followerIsAskedForTheKeys_listsThemItself() { // spec L-16
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 60));
+            ok(cluster.leader().put("k".repeat(2000), "v", 7));
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderAnswer answer
+                    && answer.response().size() > 2000);
+            assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
+        }
+    }
+
+    @Test
+    void answerThatIsLost_isAskedForAgain() { // spec L-13
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            ok(follower.grant(7, 60));
+            var lost = new AtomicInteger();
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderAnswer && lost.getAndIncrement() == 0);
+            assertEquals(60, follower.keepAlive(7).getTTL());
+            assertEquals(2, lost.get());
+        }
+    }
+
+    @Test
+    void revocation_isTheLeadersOfItsTerm_andIsNotPassedOn() { // faults L1
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            ok(leader.grant(7, 60));
+            long term = leader.api().status().term();
+            refused(EtcdError.LEADER_CHANGED, leader.revoke(term - 1, 7));
+            refused(EtcdError.LEADER_CHANGED, cluster.follower().revoke(term, 7));
+            assertEquals(1, leader.work.count("proposal failed"));
+            assertEquals(60, leader.keepAlive(7).getTTL());
+            ok(leader.revoke(term, 7));
+            assertEquals(0, cluster.follower().keepAlive(7).getTTL());
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void nextLeader_goesOnFromTheRemainingLife() { // spec L-6, L-7
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            ok(cluster.follower().grant(7, 60));
+            cluster.awaitAll("recorded twice", m -> remaining(m) > 0 && remaining(m) < 58);
+            long most = remaining(leader);
+            long stopped = System.nanoTime();
+            leader.stop();
+            var next = cluster.leader();
+            long least = remaining(next); // the time may have been recorded once more meanwhile
+            long left = next.timeToLive(7).getTTL();
+            long gone = Duration.ofNanos(System.nanoTime() - stopped).toSeconds() + 2; // rounded
+            assertTrue(left <= most + 1, left + " s left of " + most + " and an election timeout");
+            assertTrue(left >= least - gone, left + " s left of " + least + ", " + gone + " s later");
+            leader.start();
+            cluster.assertAllEqual();
+        }
+    }
+
+    /** The remaining seconds of the lease as last recorded in that member's state; 0 if never. */
+    private static long remaining(TestMember member) {
+        return member.api().state().leases().all().stream()
+                .mapToLong(LeaseInfo::remainingSeconds)
+                .findFirst()
+                .orElse(0);
+    }
+
+    @Test
+    void keepAliveWhileTheLeaderChanges_isAnsweredByTheNext() { // spec L-6, L-12
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            ok(follower.grant(7, 60));
+            cluster.isolate(leader);
+            var answer = follower.keepAliveLater(7); // sent to a leader that does not get it
+            ok(answer);
+            cluster.network.heal();
+            assertEquals(60, leader.keepAlive(7).getTTL());
+        }
+    }
+}

@@ -1,0 +1,356 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerMessage.SnapshotAck;
+import io.actd.actors.peer.PeerMessage.SnapshotChunk;
+import io.actd.persistence.snapshot.SnapshotFailpoints;
+import io.actd.persistence.testkit.FailpointSchedule;
+import io.actd.persistence.testkit.FailpointSchedule.Reached;
+import io.actd.persistence.wal.WalFailpoints;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.Member;
+import io.actd.raft.Message;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member that missed more entries than the logs of the others keep gets a copy of the store (§7). */
+class ClusterSnapshotTest {
+    private static final String VERSION = ServerVersion.CURRENT.toString();
+    private static final int MORE_THAN_KEPT = 1300;
+    /** More puts than the log in memory keeps, but all of them are still in the log on disk. */
+    private static final int LESS_THAN_ON_DISK = 800;
+    /** The first chunk that is lost when a transfer stops halfway. */
+    private static final long HALF = 6;
+
+    @TempDir
+    Path dir;
+
+    private final AtomicInteger chunks = new AtomicInteger();
+
+    /** Cuts the peer off for more than two checks of the quorum. After that no leader keeps log for it. */
+    private static void loseSightOf(TestCluster cluster, TestMember peer) {
+        var heartbeats = new AtomicInteger();
+        cluster.network.drop(message -> {
+            boolean dropped = message.from() == peer.id || message.to() == peer.id;
+            boolean heartbeat = message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.Heartbeat;
+            if (dropped && heartbeat) heartbeats.incrementAndGet();
+            return dropped;
+        });
+        TestCluster.await("out of sight", () -> heartbeats.get() > 25);
+    }
+
+    /** Writes in batches that are shorter than a segment of the log. */
+    private static void write(TestMember member, int puts) {
+        var answers = new ArrayList<CompletableFuture<Outcome>>();
+        for (int i = 0; i < puts; i++) {
+            answers.add(member.put("k" + i % 100, "v" + i));
+            if (i % 100 == 99) answers.forEach(TestMember::ok);
+        }
+        answers.forEach(TestMember::ok);
+    }
+
+    @Test
+    void memberMissedMoreThanIsInMemory_isSentItFromTheLogOnDisk() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            loseSightOf(cluster, follower);
+            var leader = cluster.leaderAmong(cluster.without(follower));
+            write(leader, LESS_THAN_ON_DISK);
+            leader.awaitShortLog();
+            heal(cluster);
+            assertEquals("v799", follower.valueOf("k99"));
+            assertEquals(0, chunks.get());
+        }
+    }
+
+    private static void leaveBehind(TestCluster cluster, TestMember peer) {
+        loseSightOf(cluster, peer);
+        var leader = cluster.leaderAmong(cluster.without(peer));
+        write(leader, MORE_THAN_KEPT);
+        leader.awaitShortLog();
+    }
+
+    /** Heals the network, and counts the chunks from now on. */
+    private void heal(TestCluster cluster) {
+        cluster.network.heal();
+        seeing(cluster, message -> false);
+    }
+
+    private void seeing(TestCluster cluster, Predicate<PeerMessage> dropped) {
+        cluster.network.drop(message -> {
+            if (message instanceof SnapshotChunk) chunks.incrementAndGet();
+            return dropped.test(message);
+        });
+    }
+
+    /** Cuts the peer off while the store grows to a dozen chunks. */
+    private static void leaveFarBehind(TestCluster cluster, TestMember peer) {
+        loseSightOf(cluster, peer);
+        var leader = cluster.leaderAmong(cluster.without(peer));
+        var value = "v".repeat(1 << 16);
+        for (int i = 0; i < 48; i++) ok(leader.put("large" + i, value));
+        write(leader, MORE_THAN_KEPT);
+        leader.awaitShortLog();
+    }
+
+    /**
+     * Sends a store of a dozen chunks, but loses those from {@link #HALF} on. Returns once the follower has the first
+     * ones.
+     */
+    private void sendHalf(TestCluster cluster, TestMember follower) {
+        leaveFarBehind(cluster, follower);
+        var arrived = new AtomicBoolean();
+        cluster.network.drop(message -> {
+            if (message instanceof SnapshotAck ack && ack.nextSeq() == HALF) arrived.set(true);
+            return message instanceof SnapshotChunk chunk && chunk.seq() >= HALF;
+        });
+        TestCluster.await("half of the store", arrived::get);
+        assertEquals(2, follower.stores().size());
+    }
+
+    @Test
+    void senderFails_theStoreIsSentAgain() {
+        try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
+            var failures = new AtomicInteger();
+            for (var member : cluster.all()) {
+                member.failpoints.arm("actor-snapshot-sender", name -> {
+                    if (failures.incrementAndGet() <= 3) throw new FailpointSchedule.Reached(name);
+                });
+                member.start();
+            }
+            var follower = cluster.follower();
+            leaveFarBehind(cluster, follower);
+            heal(cluster);
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertTrue(failures.get() > 3);
+            for (var member : cluster.all()) assertTrue(member.isUp(), member::toString);
+            assertOneStore(follower);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("soak")
+    void leaderDiesOrStopsHalfway_theNextOneSendsItsOwnStore_andNothingIsLeftOfTheFirst(boolean stops) {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            sendHalf(cluster, follower);
+            var leader = cluster.leader();
+            if (stops) leader.stop();
+            else leader.kill();
+            cluster.network.close(leader.id);
+            heal(cluster);
+            cluster.leader();
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertTrue(chunks.get() > HALF);
+            assertOneStore(follower);
+            leader.start();
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void receiverDiesHalfway_isSentTheStoreAnew_andNothingIsLeftOfTheFirst() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            sendHalf(cluster, follower);
+            // A process that dies removes no files.
+            follower.failpoints.arm(SnapshotFailpoints.BEFORE_DELETE, name -> {
+                throw new Reached(name);
+            });
+            follower.kill();
+            assertEquals(2, follower.stores().size());
+            follower.failpoints.disarm(SnapshotFailpoints.BEFORE_DELETE);
+            heal(cluster);
+            follower.start();
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertTrue(chunks.get() > HALF);
+            assertOneStore(follower);
+        }
+    }
+
+    private static void assertOneStore(TestMember member) {
+        TestCluster.await("one store", () -> member.stores().size() == 1);
+    }
+
+    // The tests of persistence also die at these failpoints, and lose everything that was not synced.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                SnapshotFailpoints.BEFORE_COMPLETE,
+                SnapshotFailpoints.AFTER_COMPLETE,
+                WalFailpoints.AFTER_WRITE,
+                WalFailpoints.AFTER_MARK,
+                SnapshotFailpoints.BEFORE_DELETE
+            })
+    @Tag("soak")
+    void diesWhileInstalling_startsAgain_andCatchesUp(String failpoint) { // D17
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            leaveBehind(cluster, follower);
+            var died = new AtomicBoolean();
+            // The first store to be deleted is a leftover, if there is one; the second is the store that was replaced.
+            var left = new AtomicInteger(failpoint.equals(SnapshotFailpoints.BEFORE_DELETE) ? 1 : 0);
+            Runnable arm = () -> follower.failpoints.arm(failpoint, name -> {
+                if (left.getAndDecrement() > 0) return;
+                died.set(true);
+                throw new Reached(name);
+            });
+            // The log is written all the time, but this test needs the writes after the copy has arrived.
+            boolean ofTheLog = WalFailpoints.ALL.contains(failpoint);
+            if (!ofTheLog) arm.run();
+            seeing(cluster, message -> {
+                if (ofTheLog && !died.get() && message instanceof SnapshotAck ack && ack.complete()) arm.run();
+                return false;
+            });
+            TestCluster.await("died at " + failpoint, died::get);
+            follower.kill();
+            follower.failpoints.disarm(failpoint);
+            follower.start();
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertOneStore(follower);
+        }
+    }
+
+    @Test
+    void joiningMember_isSentWhatTheLogHasForgotten() { // spec OP-36
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            write(leader, MORE_THAN_KEPT);
+            leader.awaitShortLog();
+            heal(cluster);
+            ok(leader.change(new MemberChange.Add(Member.newBuilder()
+                    .setID(4)
+                    .addPeerURLs(TestCluster.urlOf(4))
+                    .setIsLearner(true)
+                    .build())));
+            var joined = cluster.join(4);
+            TestCluster.await(
+                    "promoted", () -> answered(leader.change(new MemberChange.Promote(4))) instanceof Outcome.Ok);
+            assertTrue(chunks.get() > 0);
+            ok(joined.put("k", "by the new one"));
+            cluster.assertAllEqual();
+            joined.stop();
+            joined.start();
+            assertEquals("by the new one", joined.valueOf("k"));
+        }
+    }
+
+    @Test
+    void restartedLeader_whoseLogBeginsAtItsMark_sendsTheStore() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            var others = cluster.without(follower);
+            cluster.isolate(follower);
+            write(cluster.leaderAmong(others), MORE_THAN_KEPT);
+            for (var other : others) {
+                other.stop();
+                cluster.network.close(other.id);
+            }
+            others.forEach(TestMember::start);
+            cluster.leaderAmong(others).awaitShortLog();
+            heal(cluster);
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertTrue(chunks.get() > 0);
+        }
+    }
+
+    @Test
+    void slowButAlive_isSentNoStore() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            seeing(
+                    cluster,
+                    message -> message.to() == follower.id
+                            && message instanceof PeerMessage.Raft raft
+                            && raft.message() instanceof Message.AppendEntries);
+            write(leader, MORE_THAN_KEPT);
+            leader.awaitShortLog();
+            heal(cluster);
+            assertEquals("v1299", follower.valueOf("k99"));
+            assertEquals(0, chunks.get());
+        }
+    }
+
+    @Test
+    void writesAndCompactionGoOnMeanwhile() { // D4
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            leaveBehind(cluster, follower);
+            ok(leader.propose(request ->
+                    request.setCompaction(CompactionRequest.newBuilder().setRevision(600))));
+            heal(cluster);
+            for (int round = 0; round < 10; round++) {
+                write(leader, 50);
+                long revision = leader.api().state().store().revision() - 20;
+                ok(leader.propose(request ->
+                        request.setCompaction(CompactionRequest.newBuilder().setRevision(revision))));
+            }
+            assertEquals("v49", follower.valueOf("k49"));
+            assertOneStore(follower);
+            assertTrue(chunks.get() > 0);
+        }
+    }
+
+    @Test
+    void leasesGrantedMeanwhile_areThere_andItsOwnOnceItLeads() { // D9, spec L-6
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            ok(leader.grant(5, 600));
+            leaveBehind(cluster, follower);
+            ok(leader.grant(7, 600));
+            ok(leader.put("leased", "v", 7));
+            ok(leader.propose(request -> request.getLeaseRevokeBuilder().setID(5)));
+            heal(cluster);
+            assertEquals("v", follower.valueOf("leased"));
+            ok(leader.transferTo(follower.id));
+            assertEquals(1, follower.timeToLive(7).getKeysCount());
+            assertEquals(-1, follower.timeToLive(5).getTTL());
+        }
+    }
+
+    @Test
+    void watchOfAMemberThatWasAway_getsWhatItMissed_once() { // W1, W2, spec W-31
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            ok(leader.put("watched", "before"));
+            assertEquals("before", follower.valueOf("watched"));
+            long from = follower.api().state().store().revision() + 1;
+            var watch = follower.watch("watched", from);
+            var ofTheFuture = follower.watch("watched", from + 100_000);
+            leaveBehind(cluster, follower);
+            for (int i = 0; i < 20; i++) ok(leader.put("watched", "missed " + i));
+            heal(cluster);
+            ok(follower.put("watched", "after"));
+            TestCluster.await("all events", () -> watch.size() >= 21);
+            var expected = LongStream.range(0, 20).mapToObj(i -> "missed " + i).toList();
+            assertEquals(expected, watch.subList(0, 20));
+            assertEquals("after", watch.get(20));
+            assertEquals(21, watch.size());
+            assertTrue(ofTheFuture.isEmpty());
+            assertTrue(chunks.get() > 0);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.actd.actors.cluster;
+
+import static io.actd.actors.cluster.TestMember.ok;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.actors.peer.PeerMessage;
+import io.actd.raft.Message;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes while another member takes over: each is done exactly once, and no client waits for a timeout. */
+class LeadershipTransferTest {
+    @TempDir
+    Path dir;
+
+    private static Predicate<PeerMessage> rules(Class<? extends Message> kind) {
+        return message -> message instanceof PeerMessage.Raft raft && kind.isInstance(raft.message());
+    }
+
+    /** Checks by the revision of the store how often something was written. */
+    private static void assertWritten(TestCluster cluster, int writes) {
+        cluster.assertAllEqual();
+        assertEquals(1 + writes, cluster.leader().api().state().store().revision());
+    }
+
+    @Test
+    void writeThatTheOldLeaderDidNotTake_isDoneByTheNext() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var follower = cluster.follower();
+            var lost = new AtomicInteger();
+            cluster.network.drop(
+                    message -> rules(Message.ForwardedProposal.class).test(message) && lost.incrementAndGet() > 0);
+            var write = follower.put("k", "v");
+            TestCluster.await("lost", () -> lost.get() == 1);
+            cluster.network.heal();
+            ok(cluster.leader().transferTo(cluster.follower().id));
+            ok(write);
+            assertWritten(cluster, 1);
+        }
+    }
+
+    /** A member that hears late that its write was done must not do it again. */
+    @Test
+    void writeThatTheOldLeaderTook_isNotDoneTwice() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            var heir = cluster.without(leader).stream()
+                    .filter(member -> member != follower)
+                    .findFirst()
+                    .orElseThrow();
+            cluster.network.cut(leader.id, follower.id);
+            var write = follower.put("k", "v");
+            TestCluster.await("done", () -> heir.localValueOf("k").equals("v"));
+            ok(leader.transferTo(heir.id));
+            cluster.network.heal();
+            ok(write);
+            ok(follower.put("l", "v"));
+            assertWritten(cluster, 2);
+        }
+    }
+
+    @Test
+    void writesWhileAHandoverFails_wait() {
+        try (var cluster = TestCluster.ofThree(dir)) {
+            var leader = cluster.leader();
+            var orders = new AtomicInteger();
+            cluster.network.drop(
+                    message -> rules(Message.TimeoutNow.class).test(message) && orders.incrementAndGet() > 0);
+            var handover = leader.transferTo(cluster.follower().id);
+            TestCluster.await("ordered", () -> orders.get() > 0);
+            var own = leader.put("k", "v");
+            var passedOn = cluster.follower().put("l", "v");
+            ok(own);
+            ok(passedOn);
+            TestMember.answered(handover);
+            assertWritten(cluster, 2);
+        }
+    }
+}

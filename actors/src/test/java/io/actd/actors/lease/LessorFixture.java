@@ -1,0 +1,177 @@
+package io.actd.actors.lease;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import com.google.protobuf.ByteString;
+import io.actd.actors.api.MemberMetrics;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.ManualClock;
+import io.actd.actors.supervision.Supervision;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import io.actd.protocol.api.LeaseLeasesResponse;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseStatus;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.PutRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A lessor with a member of its own, and a clock that the test moves. */
+final class LessorFixture implements AutoCloseable {
+    static final LessorSettings SETTINGS = new LessorSettings(Duration.ofMillis(500), 1000, 300_000, 1000, 7000);
+    private static final Duration STEP = SETTINGS.tick();
+
+    private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
+    private final ManualTime timers = ManualTime.get(kit.system());
+    private final ManualClock clock = ManualClock.nearOverflow();
+
+    final SingleMemberLog member;
+    final ActorRef<Lessor.Command> lessor;
+
+    LessorFixture() {
+        this(new SingleMemberLog());
+    }
+
+    LessorFixture(SingleMemberLog member) {
+        this.member = member;
+        var behavior = Lessor.create(member, member, SETTINGS, clock, MemberMetrics.NONE);
+        lessor = kit.spawn(Supervision.restarted(behavior, new Failpoints()));
+        member.onChanges(changes -> lessor.tell(new Lessor.Changed(changes)));
+        settle();
+    }
+
+    /** A lessor that leads in term 2. */
+    static LessorFixture leading() {
+        var environment = new LessorFixture();
+        environment.promote(2);
+        return environment;
+    }
+
+    void promote(long term) {
+        member.lead(term);
+        lessor.tell(new Lessor.Promoted(term));
+        settle();
+    }
+
+    void demote(long leader) {
+        member.follow(leader, 99);
+        lessor.tell(Lessor.Demoted.INSTANCE);
+        settle();
+    }
+
+    /** Moves the clock in steps of one tick, each handled before the next. The test sends the ticks. */
+    void pass(Duration duration) {
+        for (long left = duration.toMillis(); left > 0; left -= STEP.toMillis()) {
+            long millis = Math.min(left, STEP.toMillis());
+            clock.pass(Duration.ofMillis(millis));
+            lessor.tell(Lessor.Tick.INSTANCE);
+            settle();
+        }
+    }
+
+    void passSeconds(long seconds) {
+        pass(Duration.ofSeconds(seconds));
+    }
+
+    /** Moves the clock while the real timer runs. The lessor may lag behind the test. */
+    void letTimerRun(Duration duration) {
+        clock.pass(duration);
+        timers.timePasses(duration);
+        settle();
+    }
+
+    /** The process sleeps: the clock moves, but nothing runs. */
+    void sleep(Duration duration) {
+        clock.pass(duration);
+    }
+
+    /** Waits until the lessor has handled its messages, and those that it sent to itself because of them. */
+    void settle() {
+        for (int i = 0; i < 3; i++) leases();
+    }
+
+    long grant(long leaseId, long ttlSeconds) {
+        var grant = LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds);
+        assertInstanceOf(
+                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setLeaseGrant(grant)));
+        settle();
+        return leaseId;
+    }
+
+    void revoke(long leaseId) {
+        var revoke = LeaseRevokeRequest.newBuilder().setID(leaseId);
+        assertInstanceOf(
+                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setLeaseRevoke(revoke)));
+        settle();
+    }
+
+    void put(String key, long leaseId) {
+        var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(leaseId);
+        assertInstanceOf(
+                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setPut(put)));
+    }
+
+    boolean exists(long leaseId) {
+        return member.state().leases().find(leaseId) != null;
+    }
+
+    CompletableFuture<Outcome> ask(Function<ResponseCallback, Lessor.Command> question) {
+        var answer = new CompletableFuture<Outcome>();
+        lessor.tell(question.apply(answer::complete));
+        return answer;
+    }
+
+    CompletableFuture<Outcome> keepAliveLater(long leaseId) {
+        return ask(reply -> new Lessor.KeepAlive(leaseId, reply));
+    }
+
+    LeaseKeepAliveResponse keepAlive(long leaseId) {
+        return ok(LeaseKeepAliveResponse.class, keepAliveLater(leaseId));
+    }
+
+    LeaseTimeToLiveResponse timeToLive(long leaseId) {
+        return ok(LeaseTimeToLiveResponse.class, ask(reply -> new Lessor.TimeToLive(leaseId, true, reply)));
+    }
+
+    List<Long> leases() {
+        return ok(LeaseLeasesResponse.class, ask(Lessor.Leases::new)).getLeasesList().stream()
+                .map(LeaseStatus::getID)
+                .toList();
+    }
+
+    /** Waits for a long chain of revocations, each begun when an earlier one ends. */
+    void awaitNoLeases() {
+        for (int i = 0; i < 10_000 && !leases().isEmpty(); i++) settle();
+        assertEquals(List.of(), leases());
+    }
+
+    static Outcome outcome(CompletableFuture<Outcome> answer) {
+        return answer.orTimeout(10, TimeUnit.SECONDS).join();
+    }
+
+    static <T> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
+        return type.cast(assertInstanceOf(Outcome.Ok.class, outcome(answer)).response());
+    }
+
+    static void assertRefused(EtcdError refusal, CompletableFuture<Outcome> answer) {
+        assertEquals(Outcome.refused(refusal), outcome(answer));
+    }
+
+    @Override
+    public void close() {
+        kit.shutdownTestKit();
+        member.close();
+    }
+}

@@ -1,0 +1,350 @@
+package io.actd.actors.lease;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.ExitReason;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.LeaseChange;
+import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.testkit.MemoryBackend;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.protocol.membership.ClusterVersionSetRequest;
+import io.actd.raft.Effect.RoleName;
+import io.actd.raft.Entry;
+import io.actd.raft.Payload;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member whose log is a list. It applies proposals to a real state machine at once, unless the test holds them back
+ * or refuses them.
+ */
+public final class SingleMemberLog implements MemberApi, AutoCloseable {
+    private static final long MEMBER = 7;
+    private static final long CLUSTER = 9;
+
+    private final StateMachine state;
+    private final PeerConnections connections = new PeerConnections(Clock.system(), Duration.ofSeconds(2));
+    private final AtomicLong requestIds = new AtomicLong(100);
+    private final List<InternalRaftRequest> proposed = new ArrayList<>();
+    private final Deque<Runnable> heldProposals = new ArrayDeque<>();
+    private final Deque<ReadTask> heldReads = new ArrayDeque<>();
+    private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0);
+    private volatile Consumer<List<LeaseChange>> onChanges = changes -> {};
+    private @Nullable EtcdError proposalRefusal;
+    private @Nullable EtcdError readRefusal;
+    private boolean holdProposals;
+    private boolean holdReads;
+    private long index;
+    private MemoryBudgets memory;
+    private volatile Executor executor = Runnable::run;
+
+    public SingleMemberLog() {
+        this(new MemoryBackend());
+    }
+
+    public SingleMemberLog(MemoryBackend engine) {
+        var failpoints = new Failpoints();
+        var environment = new Environment(Clock.system(), noDisk(), new SplittableRandom(1), failpoints);
+        memory = environment.memory();
+        state = StateMachine.open(
+                new BufferedBackend(engine, failpoints),
+                environment,
+                new StateMachine.Options(MEMBER, CLUSTER, 0, 2),
+                this::header);
+        index = state.appliedIndex();
+    }
+
+    public static Disk noDisk() {
+        return (Disk) Proxy.newProxyInstance(
+                SingleMemberLog.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    throw new AssertionError("somebody used the disk: " + method);
+                });
+    }
+
+    /** Sets the listener that gets the lease changes from the applier instead of the lessor. */
+    void onChanges(Consumer<List<LeaseChange>> listener) {
+        onChanges = listener;
+    }
+
+    public void lead(long term) {
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, 0);
+    }
+
+    /** Makes this member the leader while the next entry is committed but not applied yet. */
+    void leadAhead(long term) {
+        status = new RaftStatus(RoleName.LEADER, MEMBER, term, index + 1);
+    }
+
+    public void follow(long leader, long term) {
+        status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0);
+    }
+
+    public synchronized void refuseProposals(@Nullable EtcdError refusal) {
+        proposalRefusal = refusal;
+    }
+
+    synchronized void refuseReads(@Nullable EtcdError refusal) {
+        readRefusal = refusal;
+    }
+
+    synchronized void holdProposals() {
+        holdProposals = true;
+    }
+
+    /** Applies one held proposal; false if there is none. */
+    synchronized boolean applyHeld() {
+        var held = heldProposals.poll();
+        if (held != null) held.run();
+        return held != null;
+    }
+
+    synchronized void releaseProposals() {
+        holdProposals = false;
+        while (applyHeld()) {}
+    }
+
+    synchronized int heldProposals() {
+        return heldProposals.size();
+    }
+
+    synchronized void holdReads() {
+        holdReads = true;
+    }
+
+    synchronized int heldReads() {
+        return heldReads.size();
+    }
+
+    synchronized void releaseReads() {
+        holdReads = false;
+        for (var read = heldReads.poll(); read != null; read = heldReads.poll()) read.run();
+    }
+
+    /** The requests proposed since the last call. */
+    public synchronized List<InternalRaftRequest> takeProposed() {
+        var taken = List.copyOf(proposed);
+        proposed.clear();
+        return taken;
+    }
+
+    /** Everything applied so far is durable in the engine. */
+    synchronized void flush() {
+        var flush = state.beginFlush();
+        if (flush != null) flush.run();
+    }
+
+    /** Proposes a request like a client of this member, and waits for the outcome. */
+    public synchronized Outcome run(InternalRaftRequest.Builder request) {
+        return apply(Command.of(request.setHeader(RequestHeader.newBuilder().setID(nextRequestId()))
+                .build()));
+    }
+
+    void limitReplies(long bytes) {
+        memory = memory.withLimit(MemoryBudgets.Budget.REPLIES, bytes);
+    }
+
+    void runBlockingTasksOn(Executor other) {
+        executor = other;
+    }
+
+    /** Raises the cluster version to that of this build. */
+    void enableAllFeatures() {
+        var version = ClusterVersionSetRequest.newBuilder().setVer(ServerVersion.CURRENT.toString());
+        run(InternalRaftRequest.newBuilder().setClusterVersionSet(version));
+    }
+
+    /** From now on this member and another one are the voters. */
+    synchronized void addVoters() {
+        for (long id : new long[] {MEMBER, MEMBER + 1}) {
+            var voter = Member.newBuilder()
+                    .setID(id)
+                    .addPeerURLs("http://127.0.0.1:" + id)
+                    .build();
+            var change = Payload.of(ConfChanges.add(nextRequestId(), voter));
+            state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
+        }
+    }
+
+    /** After {@link #addVoters}: from now on only the other member votes. */
+    synchronized void removeItself() {
+        var change = Payload.of(ConfChanges.remove(nextRequestId(), MEMBER));
+        state.apply(new Entry(1, ++index, Entry.Type.CONF_CHANGE, change));
+    }
+
+    private synchronized Outcome apply(Command command) {
+        var applied = state.apply(new Entry(1, ++index, Entry.Type.NORMAL, command));
+        if (!applied.leaseChanges().isEmpty()) onChanges.accept(applied.leaseChanges());
+        var outcome = applied.outcome();
+        if (outcome == null) throw new AssertionError("no answer to " + command.request());
+        return outcome;
+    }
+
+    @Override
+    public long nextRequestId() {
+        return requestIds.incrementAndGet();
+    }
+
+    @Override
+    public synchronized void propose(Command command, ResponseCallback reply) {
+        proposed.add(command.request());
+        if (proposalRefusal != null) reply.done(Outcome.refused(proposalRefusal));
+        else if (holdProposals) heldProposals.add(() -> reply.done(apply(command)));
+        else reply.done(apply(command));
+    }
+
+    @Override
+    public synchronized void proposeInTerm(long term, Command command, ResponseCallback reply) {
+        if (status.isLeader() && status.term() == term) propose(command, reply);
+        else reply.done(Outcome.refused(EtcdError.LEADER_CHANGED));
+    }
+
+    @Override
+    public synchronized void linearizableRead(ReadTask task) {
+        if (readRefusal != null) task.refused(readRefusal);
+        else if (holdReads) heldReads.add(task);
+        else task.run();
+    }
+
+    @Override
+    public void changeMembers(MemberChange change, ResponseCallback reply) {
+        throw new AssertionError("nobody changes members here: " + change);
+    }
+
+    @Override
+    public void transferLeadership(long to, ResponseCallback reply) {
+        throw new AssertionError("nobody hands leadership over here");
+    }
+
+    @Override
+    public MemoryBudgets memory() {
+        return memory;
+    }
+
+    @Override
+    public PeerConnections connections() {
+        return connections;
+    }
+
+    @Override
+    public int pendingProposals() {
+        return heldProposals();
+    }
+
+    @Override
+    public CompletionStage<ExitReason> ended() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public StateMachine state() {
+        return state;
+    }
+
+    @Override
+    public RaftStatus status() {
+        return status;
+    }
+
+    @Override
+    public @Nullable Throwable failure() {
+        return null;
+    }
+
+    @Override
+    public long memberId() {
+        return MEMBER;
+    }
+
+    @Override
+    public long clusterId() {
+        return CLUSTER;
+    }
+
+    @Override
+    public DiskIdentity disk() {
+        return new DiskIdentity(1, true, Incarnation.unnamed(CLUSTER));
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(CLUSTER)
+                .setMemberId(MEMBER)
+                .setRaftTerm(status.term())
+                .setRevision(revision)
+                .build();
+    }
+
+    @Override
+    public ActorRef<WatchHub.Command> watchHub() {
+        throw new AssertionError("no watches here");
+    }
+
+    @Override
+    public void keepAlive(long leaseId, ResponseCallback reply) {
+        throw new AssertionError("nobody asks for leases here");
+    }
+
+    @Override
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
+        throw new AssertionError("nobody asks for leases here");
+    }
+
+    @Override
+    public void leases(ResponseCallback reply) {
+        throw new AssertionError("nobody asks for leases here");
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return executor;
+    }
+
+    @Override
+    public void afterFlush(Runnable whenDone) {
+        whenDone.run();
+    }
+
+    @Override
+    public void afterCompaction(Runnable whenDone) {
+        whenDone.run();
+    }
+
+    @Override
+    public void close() {
+        state.close();
+    }
+}

@@ -1,0 +1,116 @@
+package io.actd.actors.peer;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Links several members of one JVM, each in its own actor system. Encodes and decodes each message, and delivers it at
+ * once, in order, on the thread of the sender. Links can be cut in one or both directions. A member that has not opened
+ * its transport, or has closed it, is unreachable.
+ */
+public final class InMemoryNetwork implements PeerNetwork {
+    private record Link(long from, long to) {}
+
+    private final Map<Long, PeerListener> listeners = new ConcurrentHashMap<>();
+    private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+    private volatile Predicate<PeerMessage> dropped = message -> false;
+    private volatile Predicate<PeerMessage> unsent = message -> false;
+
+    @Override
+    public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
+        return open(self.memberId(), listener);
+    }
+
+    /** Connects a member; replaces the connection of its last process. */
+    public PeerTransport open(long self, PeerListener listener) {
+        listeners.put(self, listener);
+        return new Door(listener);
+    }
+
+    /** Disconnects that member, as if its process had ended. */
+    public void close(long member) {
+        listeners.remove(member);
+    }
+
+    /** Silently loses all messages from {@code from} to {@code to}. */
+    public void cut(long from, long to) {
+        cut.add(new Link(from, to));
+    }
+
+    public void cutBothWays(long one, long other) {
+        cut(one, other);
+        cut(other, one);
+    }
+
+    /** Cuts that member off from all members connected so far. */
+    public void isolate(long member) {
+        for (long other : listeners.keySet()) if (other != member) cutBothWays(member, other);
+    }
+
+    /** Cuts every link between the two sides. */
+    public void partition(Collection<Long> side, Collection<Long> other) {
+        for (long one : side) for (long two : other) cutBothWays(one, two);
+    }
+
+    /** Heals all links, and loses no more messages. */
+    public void heal() {
+        cut.clear();
+        dropped = message -> false;
+    }
+
+    /** Silently loses the messages that match. Replaces the last such rule. */
+    public void drop(Predicate<PeerMessage> which) {
+        dropped = which;
+    }
+
+    /** Does not send the messages that match, and tells their sender so. */
+    public void refuse(Predicate<PeerMessage> which) {
+        unsent = which;
+    }
+
+    private final class Door implements PeerTransport {
+        private final PeerListener self;
+        private volatile Set<Long> known = Set.of();
+
+        Door(PeerListener self) {
+            this.self = self;
+        }
+
+        @Override
+        public synchronized void members(Collection<PeerAddress> members) {
+            known = members.stream().map(PeerAddress::memberId).collect(Collectors.toUnmodifiableSet());
+        }
+
+        @Override
+        public synchronized void introduce(PeerAddress stranger) {
+            var all = new HashSet<>(known);
+            all.add(stranger.memberId());
+            known = all;
+        }
+
+        @Override
+        public void send(PeerMessage message) {
+            long to = message.to();
+            if (!known.contains(to) || cut.contains(new Link(message.from(), to)) || dropped.test(message)) return;
+            if (unsent.test(message)) {
+                self.unsent(message);
+                return;
+            }
+            @Nullable PeerListener receiver = listeners.get(to);
+            if (receiver == null) self.lost(to);
+            else receiver.received(arriving(message));
+        }
+    }
+
+    /** The message as its receiver gets it: of a command only the bytes are left. */
+    private static PeerMessage arriving(PeerMessage message) {
+        return MessageCodec.decode(MessageCodec.encode(message), message.from(), message.to());
+    }
+}

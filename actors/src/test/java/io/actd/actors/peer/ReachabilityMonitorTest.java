@@ -1,0 +1,89 @@
+package io.actd.actors.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The view of three members in Pekko's cluster, and the things that this cluster must never do. */
+class ReachabilityMonitorTest {
+    private TcpMember one = TcpMember.startWithCluster(1);
+    private TcpMember two = TcpMember.startWithCluster(2);
+    private TcpMember three = TcpMember.startWithCluster(3);
+
+    @AfterEach
+    void close() {
+        for (var member : List.of(one, two, three)) member.close();
+    }
+
+    @Test
+    void memberThatEnds_isUnreachableUntilItsNextLifeHasJoined() {
+        TcpMember.meet(one, two, three);
+        for (var member : List.of(one, two, three)) awaitAllReachable(member);
+
+        three.close();
+        one.await(() -> !one.sight().reaches(3) && one.lost.contains(3L));
+        assertEquals("Up", state(one, 3), "nobody is downed for being unreachable");
+        two.await(() -> !two.sight().reaches(3));
+
+        three = three.restart();
+        TcpMember.meet(one, two, three);
+        for (var member : List.of(one, two, three)) awaitAllReachable(member);
+    }
+
+    @Test
+    @Tag("soak")
+    void memberRemovedAndGone_doesNotKeepOthersFromComingBack() {
+        TcpMember.meet(one, two, three);
+        awaitAllReachable(one);
+        three.close();
+        one.await(() -> !one.sight().reaches(3));
+        TcpMember.meet(one, two);
+
+        two = two.restart();
+        TcpMember.meet(one, two);
+        one.await(() -> one.sight().reaches(2));
+        two.await(() -> two.sight().reaches(1));
+        assertEquals(1, one.sight().peers().size());
+    }
+
+    @Test
+    void membershipSpellsTheAddressesDifferently_theAnnouncedOnesAreUsed() {
+        var members = List.of(one, two, three);
+        var spelled = members.stream()
+                .map(member -> new PeerAddress(
+                        member.address().memberId(), List.of(member.url.replace("127.0.0.1", "localhost"))))
+                .toList();
+        members.forEach(member -> member.transport.members(spelled));
+        members.forEach(ReachabilityMonitorTest::awaitAllReachable);
+    }
+
+    @Test
+    @Tag("soak")
+    void memberDownedInPekkoCluster_stillGetsMessages() throws Exception {
+        TcpMember.meet(one, two);
+        one.await(() -> one.sight().reaches(2) && two.sight().reaches(1));
+        Cluster.get(one.system).manager().tell(new Down(two.system.address()));
+        one.await(() -> state(one, 2).equals("Absent"));
+        one.awaitChannelsTo(two);
+        two.awaitChannelsTo(one);
+    }
+
+    private static void awaitAllReachable(TcpMember member) {
+        member.await(() -> member.sight().joined()
+                && member.sight().peers().size() == 2
+                && member.sight().peers().stream().allMatch(Reachability.Peer::reachable));
+    }
+
+    private static String state(TcpMember member, long peer) {
+        return member.sight().peers().stream()
+                .filter(seen -> seen.memberId() == peer)
+                .findFirst()
+                .orElseThrow()
+                .state();
+    }
+}

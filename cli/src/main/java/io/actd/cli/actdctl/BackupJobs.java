@@ -1,0 +1,194 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.cli.actdutl.SnapshotVerifier;
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.BackupSeries;
+import io.actd.cli.backup.RetentionPolicy;
+import io.actd.cli.common.ByteSizes;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.HashKVResponse;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slow work of a {@link BackupRecorder}, one job at a time on its own thread. One job saves a snapshot with the server's hash of
+ * it, and deletes old files. The other asks up to which revision the server is compacted. The last step of each runs on the
+ * recorder's thread.
+ */
+final class BackupJobs {
+    private static final Duration PART_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration HASH_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration COMPACTION_EVERY = Duration.ofMinutes(5);
+    private static final Duration AGAIN = Duration.ofSeconds(2);
+    /** The pause if there was no space, or the snapshot was damaged. */
+    private static final Duration LATER = Duration.ofMinutes(1);
+
+    /** Saves a message among the changes. */
+    @FunctionalInterface
+    interface Records {
+        void append(Message message) throws IOException;
+    }
+
+    /** The last step of a job, which runs on the recorder's thread. */
+    @FunctionalInterface
+    private interface Ending {
+        void end(Records records) throws IOException;
+    }
+
+    private final RpcClient.Settings settings;
+    private final BackupDirectory backup;
+    private final Duration snapshotEvery;
+    private final @Nullable RetentionPolicy keep;
+    private final Consumer<String> log;
+    private @Nullable BackupSeries series;
+    private long firstRevision;
+    private Instant snapshotDue = Instant.MAX;
+    private Instant compactionDue = Instant.MAX;
+    private @Nullable FutureTask<Ending> underWay;
+
+    /** @param snapshotEvery zero for no more snapshots than each series needs */
+    BackupJobs(
+            RpcClient.Settings settings,
+            BackupDirectory backup,
+            Duration snapshotEvery,
+            @Nullable RetentionPolicy keep,
+            Consumer<String> log) {
+        this.settings = settings;
+        this.backup = backup;
+        this.snapshotEvery = snapshotEvery;
+        this.keep = keep;
+        this.log = log;
+    }
+
+    /** A new series: it needs a snapshot of this revision or a later one at once. */
+    void begin(BackupSeries begun, long revision) {
+        series = begun;
+        firstRevision = revision;
+        snapshotDue = Instant.now();
+        compactionDue = snapshotDue;
+    }
+
+    /** A series from an earlier run: its next snapshot is due when its last is old enough. */
+    void goOn(BackupSeries begun) {
+        begin(begun, begun.changes().getFirst().firstRevision() - 1);
+        if (!begun.snapshots().isEmpty()) {
+            snapshotDue = nextAfter(begun.snapshots().getLast().time());
+        }
+    }
+
+    private Instant nextAfter(Instant snapshot) {
+        return snapshotEvery.isPositive() ? snapshot.plus(snapshotEvery) : Instant.MAX;
+    }
+
+    /** Starts a job that is due, or runs the last step of a finished job. */
+    void tend(Records records) throws IOException {
+        var now = Instant.now();
+        if (underWay == null && !now.isBefore(snapshotDue)) {
+            snapshotDue = nextAfter(now);
+            var to = Objects.requireNonNull(series);
+            begin(() -> snapshot(to, now));
+        } else if (underWay == null && !now.isBefore(compactionDue)) {
+            compactionDue = now.plus(COMPACTION_EVERY);
+            begin(this::compaction);
+        } else if (underWay != null && underWay.isDone()) {
+            var done = underWay;
+            underWay = null;
+            end(done, records);
+        }
+    }
+
+    private void begin(Callable<Ending> chore) {
+        underWay = new FutureTask<>(chore);
+        var thread = new Thread(underWay, "chore");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Runs the last step of a job. If the job failed, a new snapshot is tried later; changes are still saved meanwhile. */
+    private void end(FutureTask<Ending> done, Records records) throws IOException {
+        try {
+            done.get().end(records);
+        } catch (ExecutionException e) {
+            var cause = Objects.requireNonNullElse(e.getCause(), e);
+            boolean isServer = cause instanceof RpcException;
+            var reason = isServer ? cause.getMessage() : CommandRunner.reason(cause);
+            log.accept("no snapshot: " + reason + "; trying again");
+            snapshotDue = Instant.now().plus(isServer ? AGAIN : LATER);
+        } catch (InterruptedException e) {
+            throw new RpcException(RpcException.CANCELLED, "interrupted");
+        }
+    }
+
+    private Ending snapshot(BackupSeries to, Instant time) throws IOException {
+        var part = backup.newSnapshot();
+        try (var remote = new RpcClient(settings)) {
+            SnapshotCommands.Save.save(remote, part, PART_TIMEOUT.toNanos());
+            long revision = SnapshotVerifier.revision(part);
+            var hash = hash(remote, revision);
+            return records -> adopt(to, time, revision, hash, records);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(part);
+            throw e;
+        }
+    }
+
+    private static @Nullable HashKVResponse hash(RpcClient remote, long revision) {
+        try {
+            var request = HashKVRequest.newBuilder().setRevision(revision).build();
+            // Before etcd 3.6, the answer does not contain the revision of the hash.
+            return remote.call(MaintenanceGrpc.getHashKVMethod(), request, HASH_TIMEOUT).toBuilder()
+                    .setHashRevision(revision)
+                    .build();
+        } catch (RpcException e) {
+            return null; // the revision is already compacted: no hash is saved
+        }
+    }
+
+    private void adopt(BackupSeries to, Instant time, long revision, @Nullable HashKVResponse hash, Records records)
+            throws IOException {
+        if (!to.equals(series) || revision < firstRevision) {
+            // The snapshot belongs to an older series, or the server lagged behind.
+            Files.delete(backup.newSnapshot());
+            snapshotDue = Instant.now().plus(AGAIN);
+            return;
+        }
+        long bytes = Files.size(backup.newSnapshot());
+        backup.adopt(to, time, revision);
+        if (hash != null) records.append(hash);
+        log.accept("saved a snapshot of revision " + revision + ", " + ByteSizes.text(bytes));
+        if (keep != null) backup.delete(keep.unneeded(backup.series(), Instant.now()));
+    }
+
+    /** Asks for the compacted revision: the server refuses a watch from revision 1 on, and names it in the refusal. */
+    private Ending compaction() {
+        var key = ByteString.copyFrom(new byte[1]);
+        var watch = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(1);
+        try (var remote = new RpcClient(settings);
+                var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+            stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
+            while (true) {
+                var answer = stream.next(AGAIN.toNanos());
+                if (answer != null && answer.getCanceled()) return records -> records.append(answer);
+            }
+        } catch (RpcException e) {
+            return records -> {}; // nothing is compacted
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.ProgressBar;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DefragmentRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "check",
+        description = "Tries what a cluster can do.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {CheckCommands.Perf.class, CheckCommands.Datascale.class})
+final class CheckCommands extends CommandGroup {
+    private static final int PREFIX_IN_USE = 3;
+    private static final double SLOWEST_SECONDS = 0.5;
+    private static final double DEVIATION_SECONDS = 0.1;
+
+    /** @param limit number of keys for {@code datascale} */
+    private record Load(int rate, int clients, int limit) {}
+
+    private static final Map<String, Load> LOADS = Map.of(
+            "s", new Load(150, 50, 10_000),
+            "m", new Load(1000, 200, 100_000),
+            "l", new Load(8000, 500, 1_000_000),
+            "xl", new Load(15_000, 1000, 3_000_000));
+
+    private abstract static class Check extends ClientCommand {
+        @Option(names = "--load", description = "s, m, l or xl (default s)")
+        String load = "s";
+
+        @Option(names = "--auto-compact", description = "forgets the history of the test afterwards")
+        boolean autoCompact;
+
+        @Option(names = "--auto-defrag", description = "gives its space back afterwards")
+        boolean autoDefrag;
+
+        final Load load() {
+            var known = LOADS.get(load.toLowerCase(Locale.ROOT));
+            if (known == null) throw new CommandException(CommandException.BAD_VALUE, "unknown load option " + load);
+            return known;
+        }
+
+        final void requireEmpty(String prefix) {
+            var range = Range.of(List.of(prefix), true, false);
+            var request = RangeRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.end())
+                    .setCountOnly(true)
+                    .build();
+            if (ask(KVGrpc.getRangeMethod(), request).getCount() == 0) return;
+            throw new CommandException(
+                    PREFIX_IN_USE,
+                    "prefix \"" + prefix + "\" has keys. Delete with 'actdctl del --prefix " + prefix + "' first.");
+        }
+
+        /** Puts random keys over many connections while {@code more} is true; returns how long each put took, in seconds. */
+        final List<Double> puts(String prefix, int valueBytes, LongPredicate more) {
+            var took = new ConcurrentLinkedQueue<Double>();
+            var next = new AtomicLong();
+            var threads = new ArrayList<Thread>();
+            var problem = new @Nullable RpcException[1];
+            var settings = flags().settings();
+            var random = new SplittableRandom();
+            for (int i = 0; i < load().clients; i++) {
+                var own = random.split();
+                threads.add(Thread.startVirtualThread(() -> {
+                    try (var remote = new RpcClient(settings)) {
+                        while (problem[0] == null && more.test(next.getAndIncrement())) {
+                            took.add(put(remote, prefix, own, valueBytes));
+                        }
+                    } catch (RpcException e) {
+                        problem[0] = e;
+                    }
+                }));
+            }
+            try {
+                for (var thread : threads) thread.join();
+            } catch (InterruptedException e) {
+                throw CommandException.error("interrupted");
+            }
+            if (problem[0] != null) throw problem[0];
+            return List.copyOf(took);
+        }
+
+        private static double put(RpcClient remote, String prefix, SplittableRandom random, int valueBytes) {
+            var key = new byte[Math.max(1, 256 - prefix.length())];
+            random.nextBytes(key);
+            var put = PutRequest.newBuilder()
+                    .setKey(bytes(prefix).concat(ByteString.copyFrom(key)))
+                    .setValue(ByteString.copyFrom(new byte[valueBytes]));
+            long begun = System.nanoTime();
+            remote.call(KVGrpc.getPutMethod(), put.build());
+            return (System.nanoTime() - begun) / 1e9;
+        }
+
+        final void cleanUp(String prefix) {
+            var range = Range.of(List.of(prefix), true, false);
+            var delete = DeleteRangeRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.end())
+                    .build();
+            long revision = remote().call(KVGrpc.getDeleteRangeMethod(), delete, Duration.ofMinutes(1))
+                    .getHeader()
+                    .getRevision();
+            if (autoCompact) {
+                var compact = CompactionRequest.newBuilder()
+                        .setRevision(revision)
+                        .setPhysical(true)
+                        .build();
+                remote().call(KVGrpc.getCompactMethod(), compact, Duration.ZERO);
+            }
+            if (autoDefrag) {
+                remote().call(
+                                MaintenanceGrpc.getDefragmentMethod(),
+                                DefragmentRequest.getDefaultInstance(),
+                                Duration.ZERO);
+            }
+        }
+
+        static String seconds(double seconds) {
+            return String.format(Locale.ROOT, "%fs", seconds);
+        }
+    }
+
+    @Command(name = "perf", description = "Puts keys at a given rate for a minute and judges how fast that went.")
+    static final class Perf extends Check {
+        private static final int SECONDS = 60;
+
+        @Option(names = "--prefix", description = "for the keys it writes")
+        String prefix = "/etcdctl-check-perf/";
+
+        @Override
+        int run() {
+            var load = load();
+            requireEmpty(prefix);
+            long begun = System.nanoTime();
+            List<Double> took;
+            try (var progress = new ProgressBar("putting", (long) SECONDS * load.rate * 1024)) {
+                took = puts(prefix, 1024, number -> {
+                    synchronized (progress) {
+                        progress.add(1024);
+                    }
+                    return await(begun + number * 1_000_000_000 / load.rate)
+                            && System.nanoTime() - begun < SECONDS * 1e9;
+                });
+            }
+            cleanUp(prefix);
+            double average = took.stream().mapToDouble(s -> s).average().orElse(0);
+            double deviation = Math.sqrt(took.stream()
+                    .mapToDouble(s -> (s - average) * (s - average))
+                    .average()
+                    .orElse(0));
+            double slowest = took.stream().mapToDouble(s -> s).max().orElse(0);
+            long rate = Math.round((double) took.size() / SECONDS);
+            boolean fast = rate >= load.rate * 0.9;
+            boolean steady = slowest <= SLOWEST_SECONDS && deviation <= DEVIATION_SECONDS;
+            line(
+                    fast
+                            ? "PASS: Throughput is " + rate + " writes/s"
+                            : "FAIL: Throughput too low: " + rate + " writes/s");
+            line((slowest <= SLOWEST_SECONDS ? "PASS: Slowest request took " : "FAIL: Slowest request took too long: ")
+                    + seconds(slowest));
+            line((deviation <= DEVIATION_SECONDS ? "PASS: Stddev is " : "FAIL: Stddev too high: ")
+                    + seconds(deviation));
+            line(fast && steady ? "PASS" : "FAIL");
+            return fast && steady ? 0 : CommandException.ERROR;
+        }
+
+        private static boolean await(long nanos) {
+            try {
+                long left = nanos - System.nanoTime();
+                if (left > 0) Thread.sleep(Duration.ofNanos(left));
+                return true;
+            } catch (InterruptedException e) {
+                return false;
+            }
+        }
+    }
+
+    @Command(name = "datascale", description = "Puts many keys and says how much memory the servers take for them.")
+    static final class Datascale extends Check {
+        @Option(names = "--prefix", description = "for the keys it writes")
+        String prefix = "/etcdctl-check-datascale/";
+
+        @Override
+        int run() {
+            var load = load();
+            requireEmpty(prefix);
+            double before = residentBytes();
+            line("Start data scale check for work load [" + load.limit + " key-value pairs, 1024 bytes per key-value, "
+                    + load.clients + " concurrent clients].");
+            flush();
+            puts(prefix, 1024 - 256, number -> number < load.limit);
+            double after = residentBytes();
+            cleanUp(prefix);
+            line(String.format(
+                    Locale.ROOT, "PASS: Approximate system memory used : %.2f MB.", Math.max(0, after - before) / 1e6));
+            return 0;
+        }
+
+        /** The resident memory of all endpoints together, from their metrics. */
+        private double residentBytes() {
+            double bytes = 0;
+            for (var endpoint : flags().urls()) bytes += residentBytes(endpoint);
+            return bytes;
+        }
+
+        private static double residentBytes(URI endpoint) {
+            try (var client = HttpClient.newHttpClient()) {
+                var request =
+                        HttpRequest.newBuilder(endpoint.resolve("/metrics")).build();
+                return client.send(request, HttpResponse.BodyHandlers.ofString())
+                        .body()
+                        .lines()
+                        .filter(line -> line.startsWith("process_resident_memory_bytes "))
+                        .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
+                        .findFirst()
+                        .orElseThrow(() -> CommandException.error(endpoint + "/metrics does not tell its memory"));
+            } catch (IOException e) {
+                throw CommandException.error("cannot read " + endpoint + "/metrics: " + e.getMessage());
+            } catch (InterruptedException e) {
+                throw CommandException.error("interrupted");
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.actd.cli.actdctl;
+
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.KVGrpc;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "compaction",
+        aliases = "compact",
+        description = "Forgets the history before a revision: compaction REVISION.")
+final class CompactionCommand extends ClientCommand {
+    @Option(names = "--physical", description = "waits until the old rows are gone")
+    boolean physical;
+
+    @Override
+    int run() {
+        requireWords(1, 1, "compaction command needs 1 argument");
+        long revision = GoText.number(words.getFirst(), 10, true, "", "", 1);
+        var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
+        var timeout = physical ? Duration.ZERO : flags().timeout();
+        remote().call(KVGrpc.getCompactMethod(), request.build(), timeout);
+        line("compacted revision " + revision);
+        return 0;
+    }
+}

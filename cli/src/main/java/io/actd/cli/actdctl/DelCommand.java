@@ -1,0 +1,71 @@
+package io.actd.cli.actdctl;
+
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.KVGrpc;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "del", description = "Deletes a key or a range of keys: del KEY [END].")
+final class DelCommand extends ClientCommand {
+    private static final long TIME_TO_THINK_MILLIS = 2000;
+
+    @Option(names = "--prefix", description = "all keys that begin so")
+    boolean prefix;
+
+    @Option(names = "--from-key", description = "all keys from there on")
+    boolean fromKey;
+
+    @Option(names = "--prev-kv", description = "prints what is deleted")
+    boolean prevKv;
+
+    @Option(names = "--range", description = "a range is meant: does not wait for second thoughts")
+    boolean range;
+
+    DeleteRangeRequest request() {
+        requireWords(1, 2, "del command needs one argument as key and an optional argument as range_end");
+        if (prefix && fromKey) throw bad("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+        if (words.size() > 1 && (prefix || fromKey)) {
+            throw bad("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+        }
+        var keys = Range.of(words, prefix, fromKey);
+        return DeleteRangeRequest.newBuilder()
+                .setKey(keys.key())
+                .setRangeEnd(keys.end())
+                .setPrevKv(prevKv)
+                .build();
+    }
+
+    @Override
+    int run() {
+        requireFormat("simple", "json", "protobuf", "fields");
+        var request = request();
+        if (words.size() > 1 && !range) think();
+        return print(ask(KVGrpc.getDeleteRangeMethod(), request));
+    }
+
+    private void think() {
+        complain("Warning: Keys between \"" + words.get(0) + "\" and \"" + words.get(1)
+                + "\" will be deleted. Please interrupt"
+                + " the command within next 2 seconds to cancel. You can provide `--range` flag to avoid the delay.");
+        try {
+            Thread.sleep(TIME_TO_THINK_MILLIS);
+        } catch (InterruptedException e) {
+            throw bad("interrupted");
+        }
+    }
+
+    int print(DeleteRangeResponse answer) {
+        return show(
+                answer,
+                () -> {
+                    line(answer.getDeleted());
+                    answer.getPrevKvsList().forEach(pair -> pair(pair, false));
+                },
+                () -> {
+                    fields(answer.getHeader());
+                    line("\"Deleted\" : " + answer.getDeleted());
+                    answer.getPrevKvsList().forEach(pair -> fields("Prev", pair));
+                });
+    }
+}

@@ -1,0 +1,69 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "diff",
+        description = "Prints how keys differ between two revisions: diff [PREFIX] --rev A [--rev B].",
+        footer = {
+            "",
+            "Example:",
+            "  actdctl diff config/ --rev 120 --rev 150",
+            "",
+            "Lines begin with - for what was, and + for what is."
+        })
+final class DiffCommand extends ClientCommand {
+    @Option(
+            names = {"--rev", "--from", "--to"},
+            paramLabel = "REVISION",
+            description = "the earlier revision, and then the later one (default: now)")
+    List<Long> revisions = List.of();
+
+    @Override
+    int run() {
+        requireWords(0, 1, "diff needs one argument at most: a prefix");
+        if (revisions.isEmpty()) throw bad("diff needs --rev: the earlier revision");
+        requireFormat("simple");
+        if (revisions.size() > 2) throw bad("diff compares two revisions");
+        var before = pairs(revisions.getFirst());
+        var after = pairs(revisions.size() < 2 ? 0 : revisions.getLast());
+        var keys = new TreeMap<ByteString, Boolean>(ByteString.unsignedLexicographicalComparator());
+        before.keySet().forEach(key -> keys.put(key, true));
+        after.keySet().forEach(key -> keys.put(key, true));
+        for (var key : keys.keySet()) {
+            var old = before.get(key);
+            var now = after.get(key);
+            if (old != null && now != null && old.getValue().equals(now.getValue())) continue;
+            if (old != null) shown("- ", old);
+            if (now != null) shown("+ ", now);
+        }
+        return 0;
+    }
+
+    private void shown(String sign, KeyValue pair) {
+        print(sign);
+        print(pair.getKey());
+        print(" ");
+        bytes(pair.getValue());
+    }
+
+    private Map<ByteString, KeyValue> pairs(long revision) {
+        var range = Range.of(words.isEmpty() ? List.of("") : words, true, false);
+        var request = RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setRevision(revision);
+        var pairs = new LinkedHashMap<ByteString, KeyValue>();
+        ask(KVGrpc.getRangeMethod(), request.build()).getKvsList().forEach(pair -> pairs.put(pair.getKey(), pair));
+        return pairs;
+    }
+}

@@ -1,0 +1,51 @@
+package io.actd.cli.actdctl;
+
+import io.actd.protocol.api.DowngradeRequest;
+import io.actd.protocol.api.DowngradeRequest.DowngradeAction;
+import io.actd.protocol.api.MaintenanceGrpc;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "downgrade",
+        description = "Goes back to an earlier version of the cluster.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {DowngradeCommands.Validate.class, DowngradeCommands.Enable.class, DowngradeCommands.Cancel.class
+        })
+final class DowngradeCommands extends CommandGroup {
+    private abstract static class Step extends ClientCommand {
+        final int run(DowngradeAction action, String name, boolean wantsVersion) {
+            if (wantsVersion && words.isEmpty()) throw bad("TARGET_VERSION not provided");
+            if (words.size() > (wantsVersion ? 1 : 0)) throw bad("too many arguments");
+            requireFormat("simple", "json", "protobuf");
+            var request = DowngradeRequest.newBuilder().setAction(action);
+            if (wantsVersion) request.setVersion(words.getFirst());
+            var answer = ask(MaintenanceGrpc.getDowngradeMethod(), request.build());
+            return show(
+                    answer, () -> line("Downgrade " + name + " success, cluster version " + answer.getVersion()), null);
+        }
+    }
+
+    @Command(name = "validate", description = "Asks whether it is possible: validate X.Y.")
+    static final class Validate extends Step {
+        @Override
+        int run() {
+            return run(DowngradeAction.VALIDATE, "validate", true);
+        }
+    }
+
+    @Command(name = "enable", description = "Lets members of the earlier version in: enable X.Y.")
+    static final class Enable extends Step {
+        @Override
+        int run() {
+            return run(DowngradeAction.ENABLE, "enable", true);
+        }
+    }
+
+    @Command(name = "cancel", description = "Stays at the present version after all.")
+    static final class Cancel extends Step {
+        @Override
+        int run() {
+            return run(DowngradeAction.CANCEL, "cancel", false);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.election.CampaignRequest;
+import io.actd.protocol.election.ElectionGrpc;
+import io.actd.protocol.election.LeaderRequest;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "elect",
+        description =
+                "Takes part in an election and leads until it is interrupted: elect NAME PROPOSAL. Or follows one: elect -l NAME.")
+final class ElectCommand extends ClientCommand {
+    private static final long TTL_SECONDS = 60;
+
+    @Option(
+            names = {"-l", "--listen"},
+            description = "prints who leads, each time it changes")
+    boolean listen;
+
+    @Override
+    int run() {
+        requireWords(1, 2, "elect takes one election name argument and an optional proposal argument");
+        if (words.size() == 1 && !listen) throw bad("no proposal argument but -l not set");
+        requireFormat("simple", "json", "protobuf", "fields");
+        if (listen) {
+            observe();
+            throw CommandException.error("elect: observer lost");
+        }
+        var session = new Session(remote(), TTL_SECONDS);
+        var leads = LockCommand.leaveWhenInterrupted(session, remote());
+        var request = CampaignRequest.newBuilder()
+                .setName(bytes(words.get(0)))
+                .setValue(bytes(words.get(1)))
+                .setLease(session.lease())
+                .build();
+        var elected = remote().call(ElectionGrpc.getCampaignMethod(), request, Duration.ZERO);
+        var own = session.read(elected.getLeader().getKey());
+        leads.set(true);
+        shown(own);
+        session.awaitExpiry();
+        throw CommandException.error("elect: session expired");
+    }
+
+    private void shown(RangeResponse leader) {
+        var get = new GetCommand();
+        get.spec = spec;
+        get.print(leader);
+        flush();
+    }
+
+    /** Prints each leader and each of its proposals, until the server closes the stream. */
+    private void observe() {
+        try (var stream = remote().stream(ElectionGrpc.getObserveMethod())) {
+            stream.send(
+                    LeaderRequest.newBuilder().setName(bytes(words.getFirst())).build(), true);
+            while (true) {
+                var leader = stream.next(Long.MAX_VALUE);
+                if (leader == null) return;
+                shown(RangeResponse.newBuilder()
+                        .setHeader(leader.getHeader())
+                        .addKvs(leader.getKv())
+                        .build());
+            }
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.RestorePoint;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.PointInTime;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeRequest.SortOrder;
+import io.actd.protocol.api.RangeRequest.SortTarget;
+import io.actd.protocol.api.RangeResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "get",
+        description = "Gets a key or a range of keys: get KEY [END].",
+        footer = {"", "Examples:", "  actdctl get greeting", "  actdctl get --prefix /registry/ --keys-only"})
+final class GetCommand extends ClientCommand {
+    private static final Map<String, SortTarget> TARGETS = Map.of(
+            "CREATE",
+            SortTarget.CREATE,
+            "KEY",
+            SortTarget.KEY,
+            "MODIFY",
+            SortTarget.MOD,
+            "VALUE",
+            SortTarget.VALUE,
+            "VERSION",
+            SortTarget.VERSION);
+
+    @Option(names = "--consistency", description = "l: what everybody sees; s: what this server has (default l)")
+    String consistency = "l";
+
+    @Option(names = "--order", description = "ASCEND or DESCEND")
+    String order = "";
+
+    @Option(names = "--sort-by", paramLabel = "<sort-by>", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
+    String sortBy = "";
+
+    @Option(names = "--limit", description = "at most so many")
+    long limit;
+
+    @Option(names = "--prefix", description = "all keys that begin so")
+    boolean prefix;
+
+    @Option(names = "--from-key", description = "all keys from there on")
+    boolean fromKey;
+
+    @Option(names = "--rev", paramLabel = "<rev>", description = "as of this revision")
+    long revision;
+
+    @Option(names = "--at", paramLabel = "TIME", description = "as of 10:42 or 2026-12-19T10:42; needs --backup")
+    String at = "";
+
+    @Option(
+            names = "--backup",
+            paramLabel = "DIR",
+            description = "where \"backup run\" saves, which knows the time of revisions")
+    @Nullable
+    Path backup;
+
+    @Option(names = "--keys-only", description = "without values")
+    boolean keysOnly;
+
+    @Option(names = "--count-only", description = "how many; with -w fields")
+    boolean countOnly;
+
+    @Option(names = "--print-value-only", description = "without keys")
+    boolean valueOnly;
+
+    @Option(
+            names = "--min-create-rev",
+            paramLabel = "<min-create-rev>",
+            description = "created at this revision or later")
+    long minCreate;
+
+    @Option(
+            names = "--max-create-rev",
+            paramLabel = "<max-create-rev>",
+            description = "created at this revision or before")
+    long maxCreate;
+
+    @Option(names = "--min-mod-rev", paramLabel = "<min-mod-rev>", description = "changed at this revision or later")
+    long minMod;
+
+    @Option(names = "--max-mod-rev", paramLabel = "<max-mod-rev>", description = "changed at this revision or before")
+    long maxMod;
+
+    @Option(names = "--stream", description = "in parts, which saves the server memory")
+    boolean stream;
+
+    RangeRequest request() {
+        if (words.isEmpty()) throw bad("get command needs one argument as key and an optional argument as range_end");
+        if (prefix && fromKey) throw bad("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+        if (keysOnly && countOnly)
+            throw bad("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
+        if (words.size() > 1 && (prefix || fromKey)) {
+            throw bad("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+        }
+        if (!consistency.equals("l") && !consistency.equals("s")) {
+            throw new CommandException(CommandException.BAD_VALUE, "unknown consistency flag \"" + consistency + "\"");
+        }
+        var range = Range.of(words, prefix, fromKey);
+        return RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setLimit(limit)
+                .setRevision(at.isEmpty() ? revision : revisionThen())
+                .setSortOrder(sortOrder())
+                .setSortTarget(sortTarget())
+                .setSerializable(consistency.equals("s"))
+                .setKeysOnly(keysOnly)
+                .setCountOnly(countOnly)
+                .setMinCreateRevision(minCreate)
+                .setMaxCreateRevision(maxCreate)
+                .setMinModRevision(minMod)
+                .setMaxModRevision(maxMod)
+                .build();
+    }
+
+    private long revisionThen() {
+        if (revision != 0) throw bad("`--at` and `--rev` cannot be set at the same time, choose one");
+        return switch (PointInTime.parse(at)) {
+            case PointInTime.Revision known -> known.revision();
+            case PointInTime.Time known -> revisionAt(known.time());
+        };
+    }
+
+    private long revisionAt(Instant time) {
+        if (backup == null) {
+            throw bad("servers do not know when a revision was made: name the directory of \"actdctl backup run\""
+                    + " with --backup, or use --rev");
+        }
+        try {
+            return RestorePoint.revisionAt(new BackupDirectory(backup), time);
+        } catch (IOException e) {
+            throw CommandException.error(CommandRunner.reason(e));
+        }
+    }
+
+    private SortOrder sortOrder() {
+        return switch (order.toUpperCase(Locale.ROOT)) {
+            case "ASCEND" -> SortOrder.ASCEND;
+            case "DESCEND" -> SortOrder.DESCEND;
+            // With a sort target but no order, the smallest comes first.
+            case "" -> sortBy.isEmpty() ? SortOrder.NONE : SortOrder.ASCEND;
+            default -> throw new CommandException(CommandException.BAD_VALUE, "bad sort order " + order);
+        };
+    }
+
+    private SortTarget sortTarget() {
+        var target = sortBy.isEmpty() ? SortTarget.KEY : TARGETS.get(sortBy.toUpperCase(Locale.ROOT));
+        if (target == null) throw new CommandException(CommandException.BAD_VALUE, "bad sort target " + sortBy);
+        return target;
+    }
+
+    @Override
+    int run() {
+        var request = request();
+        if (countOnly && !format().equals("fields")) throw bad("--count-only is only for `--write-out=fields`");
+        if (valueOnly && !format().equals("simple")) throw bad("print-value-only is only for `--write-out=simple`");
+        requireFormat("simple", "json", "protobuf", "fields");
+        return print(stream ? inParts(request) : ask(KVGrpc.getRangeMethod(), request));
+    }
+
+    private RangeResponse inParts(RangeRequest request) {
+        var all = RangeResponse.newBuilder();
+        try (var parts = remote().stream(KVGrpc.getRangeStreamMethod())) {
+            parts.send(request, true);
+            long nanos = flags().timeout().toNanos();
+            for (var part = parts.next(nanos); part != null; part = parts.next(nanos)) {
+                all.mergeFrom(part.getRangeResponse());
+            }
+        }
+        return all.build();
+    }
+
+    int print(RangeResponse answer) {
+        return show(answer, () -> answer.getKvsList().forEach(pair -> pair(pair, valueOnly)), () -> {
+            fields(answer.getHeader());
+            answer.getKvsList().forEach(pair -> fields("", pair));
+            line("\"More\" : " + answer.getMore());
+            line("\"Count\" : " + answer.getCount());
+        });
+    }
+}

@@ -1,0 +1,88 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.protocol.lock.LockGrpc;
+import io.actd.protocol.lock.LockRequest;
+import io.actd.protocol.lock.UnlockRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "lock",
+        description = {
+            "Takes a lock and holds it: lock NAME [COMMAND...].",
+            "",
+            "It holds it until it is interrupted, or until COMMAND has ended, which finds ETCD_LOCK_KEY and ETCD_LOCK_REV in its"
+                    + " environment; its exit status is that of the tool."
+        },
+        footer = {"", "Example:", "  actdctl lock backup -- ./backup --all"})
+final class LockCommand extends ClientCommand {
+    private static final int BY_SIGNAL = 128;
+
+    @Option(names = "--ttl", description = "seconds after which others get it if this tool is gone (default 10)")
+    long ttlSeconds = 10;
+
+    @Override
+    int run() {
+        if (words.isEmpty()) throw bad("lock takes a lock name argument and an optional command to execute");
+        requireFormat("simple", "json", "protobuf", "fields");
+        var session = new Session(remote(), ttlSeconds);
+        var held = leaveWhenInterrupted(session, remote());
+        var request = LockRequest.newBuilder()
+                .setName(bytes(words.getFirst()))
+                .setLease(session.lease())
+                .build();
+        var own = session.read(
+                remote().call(LockGrpc.getLockMethod(), request, Duration.ZERO).getKey());
+        held.set(true);
+        if (words.size() > 1) return execute(own.getKvs(0));
+        var shown = new GetCommand();
+        shown.spec = spec;
+        shown.print(own);
+        flush();
+        session.awaitExpiry();
+        throw CommandException.error("session expired");
+    }
+
+    /** Leaves the queue when the tool is interrupted. If it holds the lock or leads by then, the exit status is 0. */
+    static AtomicBoolean leaveWhenInterrupted(Session session, RpcClient remote) {
+        var held = new AtomicBoolean();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            try (var own = new RpcClient(remote.settings())) {
+                session.closeBy(own);
+            } catch (RuntimeException e) {
+                // others get the lock when the lease expires
+            }
+            Runtime.getRuntime().halt(held.get() ? 0 : 1);
+        }));
+        return held;
+    }
+
+    private void unlock(KeyValue lock) {
+        ask(
+                LockGrpc.getUnlockMethod(),
+                UnlockRequest.newBuilder().setKey(lock.getKey()).build());
+    }
+
+    private int execute(KeyValue lock) {
+        try {
+            var process = new ProcessBuilder(words.subList(1, words.size())).inheritIO();
+            process.environment().put("ETCD_LOCK_KEY", lock.getKey().toStringUtf8());
+            process.environment().put("ETCD_LOCK_REV", Long.toString(lock.getCreateRevision()));
+            int code = process.start().waitFor();
+            unlock(lock);
+            if (code != 0) complain("Error: exit status " + code);
+            return code > BY_SIGNAL ? 255 : code;
+        } catch (IOException e) {
+            unlock(lock);
+            throw CommandException.error(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            throw CommandException.error("interrupted");
+        }
+    }
+}

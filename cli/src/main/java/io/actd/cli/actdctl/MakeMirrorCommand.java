@@ -1,0 +1,193 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.TlsOptions;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "make-mirror",
+        description = "Copies all keys to another cluster and goes on with every change: make-mirror ENDPOINT.",
+        footer = {"", "Example:", "  actdctl make-mirror --prefix config/ 10.1.0.1:2379"})
+final class MakeMirrorCommand extends ClientCommand {
+    private static final long TELL_MILLIS = 30_000;
+
+    @Option(names = "--prefix", description = "only keys that begin so")
+    String prefix = "";
+
+    @Option(names = "--rev", description = "copies no present keys, but all changes from this revision on")
+    long revision;
+
+    @Option(names = "--dest-prefix", description = "how they begin there, instead of --prefix")
+    String destPrefix = "";
+
+    @Option(names = "--no-dest-prefix", description = "leaves the prefix out there")
+    boolean noDestPrefix;
+
+    @Option(names = "--max-txn-ops", description = "keys written at once (default 128)")
+    int maxOps = 128;
+
+    @Option(names = "--dest-cert", description = "the client's certificate there")
+    @Nullable
+    Path destCert;
+
+    @Option(names = "--dest-key", description = "its key")
+    @Nullable
+    Path destKey;
+
+    @Option(names = "--dest-cacert", description = "authorities that sign the certificates there")
+    @Nullable
+    Path destCacert;
+
+    @Option(
+            names = "--dest-insecure-transport",
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "no TLS without a scheme (default true)")
+    boolean destInsecure = true;
+
+    @Option(names = "--dest-user", description = "NAME[:PASSWORD] there")
+    String destUser = "";
+
+    @Option(names = "--dest-password", description = "the password there, if not in --dest-user")
+    String destPassword = "";
+
+    private final AtomicLong copied = new AtomicLong();
+    private TxnRequest.Builder batch = TxnRequest.newBuilder();
+
+    @Override
+    int run() {
+        requireWords(1, 1, "make-mirror takes one destination argument");
+        var telling = new Thread(this::tell, "progress");
+        telling.setDaemon(true);
+        telling.start();
+        try (var there = new RpcClient(destination())) {
+            long next = revision > 0 ? revision : copyAll(there) + 1;
+            follow(there, next);
+        }
+        throw CommandException.error("the watch ended");
+    }
+
+    private RpcClient.Settings destination() {
+        var here = flags().settings();
+        int colon = destUser.indexOf(':');
+        boolean plain = destInsecure && destCacert == null && destCert == null;
+        var endpoint = words.getFirst().contains("://")
+                ? words.getFirst()
+                : (plain ? "http://" : "https://") + words.getFirst();
+        return new RpcClient.Settings(
+                List.of(flags().url(endpoint)),
+                new TlsOptions(destCacert, destCert, destKey, false),
+                here.dialTimeout(),
+                here.callTimeout(),
+                colon < 0 ? destUser : destUser.substring(0, colon),
+                colon < 0 ? destPassword : destUser.substring(colon + 1),
+                "");
+    }
+
+    private void tell() {
+        try {
+            while (true) {
+                Thread.sleep(TELL_MILLIS);
+                line(copied.get());
+                flush();
+            }
+        } catch (InterruptedException e) {
+            // it is over
+        }
+    }
+
+    private ByteString there(ByteString key) {
+        if (!noDestPrefix && destPrefix.isEmpty()) return key;
+        return bytes(destPrefix).concat(key.substring(bytes(prefix).size()));
+    }
+
+    /** Copies all keys of one revision page by page, and returns that revision. */
+    private long copyAll(RpcClient to) {
+        var range = Range.of(List.of(prefix), true, false);
+        var request = RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setLimit(1000);
+        while (true) {
+            var page = ask(KVGrpc.getRangeMethod(), request.build());
+            if (request.getRevision() == 0) request.setRevision(page.getHeader().getRevision());
+            for (var pair : page.getKvsList()) put(to, pair.getKey(), pair.getValue());
+            send(to);
+            if (!page.getMore()) return request.getRevision();
+            request.setKey(page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[] {0})));
+        }
+    }
+
+    private void put(RpcClient to, ByteString key, ByteString value) {
+        var put = PutRequest.newBuilder().setKey(there(key)).setValue(value);
+        add(to, RequestOp.newBuilder().setRequestPut(put));
+    }
+
+    private void add(RpcClient to, RequestOp.Builder operation) {
+        batch.addSuccess(operation);
+        if (batch.getSuccessCount() >= maxOps) send(to);
+    }
+
+    private void send(RpcClient to) {
+        if (batch.getSuccessCount() == 0) return;
+        to.call(KVGrpc.getTxnMethod(), batch.build());
+        copied.addAndGet(batch.getSuccessCount());
+        batch = TxnRequest.newBuilder();
+    }
+
+    private void follow(RpcClient to, long from) {
+        var range = Range.of(List.of(prefix), true, false);
+        try (var stream = remote().stream(WatchGrpc.getWatchMethod())) {
+            var create = WatchCreateRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.end())
+                    .setStartRevision(from)
+                    .setFragment(true);
+            stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+            for (var answer = stream.next(Long.MAX_VALUE); answer != null; answer = stream.next(Long.MAX_VALUE)) {
+                if (answer.getCanceled()) {
+                    throw CommandException.error(
+                            answer.getCompactRevision() > 0
+                                    ? "etcdserver: mvcc: required revision has been compacted"
+                                    : answer.getCancelReason());
+                }
+                apply(to, answer);
+            }
+        }
+    }
+
+    /** Writes the changes of one revision in one transaction, as far as they fit. */
+    private void apply(RpcClient to, WatchResponse answer) {
+        long last = 0;
+        for (var event : answer.getEventsList()) {
+            var pair = event.getKv();
+            if (pair.getModRevision() != last) send(to);
+            last = pair.getModRevision();
+            if (event.getType() == Event.EventType.PUT) {
+                put(to, pair.getKey(), pair.getValue());
+            } else {
+                var delete = DeleteRangeRequest.newBuilder().setKey(there(pair.getKey()));
+                add(to, RequestOp.newBuilder().setRequestDeleteRange(delete));
+            }
+        }
+        send(to);
+    }
+}

@@ -1,0 +1,17 @@
+package io.actd.cli.actdctl;
+
+import java.util.Objects;
+import picocli.CommandLine.Command;
+
+@Command(name = "options", description = "Lists the flags that all commands know.")
+final class OptionsCommand extends ClientCommand {
+    @Override
+    int run() {
+        line("The following options can be passed to any command:\n");
+        for (var flag : Objects.requireNonNull(spec).root().options()) {
+            var text = String.join("", flag.description());
+            if (!text.isEmpty()) line("  %-28s%s".formatted(String.join(", ", flag.names()), text));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,47 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/** Asks the user for passwords. A script may write them to the standard input, one line for each question. */
+final class PasswordPrompt {
+    private PasswordPrompt() {}
+
+    @SuppressWarnings("SystemConsoleNull") // in Java 21 it is null without a terminal
+    static String ask(String prompt) {
+        var console = System.console();
+        if (console == null) return line();
+        var typed = console.readPassword("%s", prompt);
+        return typed == null ? none() : new String(typed);
+    }
+
+    /** Reads one line and no byte more, because another password may follow. */
+    private static String line() {
+        var line = new ByteArrayOutputStream();
+        try {
+            for (int next = System.in.read(); next != '\n'; next = System.in.read()) {
+                if (next >= 0) line.write(next);
+                else if (line.size() == 0) return none();
+                else break;
+            }
+        } catch (IOException e) {
+            return none();
+        }
+        return line.toString(StandardCharsets.UTF_8);
+    }
+
+    private static String none() {
+        throw CommandException.badArguments("a password is needed, and nobody is there to ask: use --password");
+    }
+
+    /** Asks for a new password twice. */
+    static String choose(String user) {
+        var password = ask("Password of " + user + ": ");
+        if (!password.equals(ask("Type password of " + user + " again for confirmation: "))) {
+            throw CommandException.badArguments("given passwords are different");
+        }
+        return password;
+    }
+}

@@ -1,0 +1,46 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.protocol.api.ClusterGrpc;
+import io.actd.protocol.api.MemberListRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** A command that asks one server after another. */
+abstract class PerEndpointCommand extends ClientCommand {
+    @Option(names = "--cluster", description = "asks all members the first endpoint knows")
+    boolean cluster;
+
+    /** A server by its name on the command line, with a connection that the caller closes. */
+    record Server(String name, RpcClient remote) {}
+
+    final List<Server> servers() {
+        var names = new ArrayList<String>();
+        if (cluster) {
+            var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+            for (var member : ask(ClusterGrpc.getMemberListMethod(), request).getMembersList()) {
+                names.addAll(member.getClientURLsList());
+            }
+        } else {
+            names.addAll(flags().endpoints);
+        }
+        if (names.isEmpty()) throw CommandException.error("no endpoints");
+        var settings = flags().settings();
+        return names.stream()
+                .distinct()
+                .map(name -> new Server(name, new RpcClient(settings.at(flags().url(name)))))
+                .toList();
+    }
+
+    /** Prints one line for {@code -w simple}, with the same cells as the table. */
+    final void cells(List<String> cells) {
+        line(String.join(", ", cells));
+    }
+
+    static String json(List<String> objects) {
+        return objects.stream().collect(Collectors.joining(",", "[", "]"));
+    }
+}

@@ -1,0 +1,99 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Counts keys, bytes and writes for each prefix. For one thread. */
+final class PrefixStats {
+    private static final int MOST = 10_000;
+    /** Counts keys without {@code /}, and those of new prefixes when there are too many. */
+    private static final ByteString OTHERS = ByteString.EMPTY;
+
+    /** The numbers of one prefix; bytes are those of keys and values. */
+    static final class Count {
+        final ByteString prefix;
+        long keys;
+        long bytes;
+        long writes;
+        long writtenBytes;
+
+        Count(ByteString prefix) {
+            this.prefix = prefix;
+        }
+    }
+
+    private final int given;
+    private final int depth;
+    private final Map<ByteString, Count> counts = new HashMap<>();
+
+    /**
+     * @param given length of the prefix that all keys have
+     * @param depth number of further parts in a prefix, each ended by {@code /}
+     */
+    PrefixStats(int given, int depth) {
+        this.given = given;
+        this.depth = depth;
+    }
+
+    private Count count(ByteString key) {
+        int end = 0;
+        int parts = 0;
+        // A slash at the very beginning ends no part.
+        for (int at = Math.max(1, given); at < key.size() && parts < depth; at++) {
+            if (key.byteAt(at) != '/') continue;
+            end = at + 1;
+            parts++;
+        }
+        var prefix = end == 0 ? key.substring(0, Math.min(given, key.size())) : key.substring(0, end);
+        var known = counts.get(prefix);
+        if (known != null) return known;
+        return counts.computeIfAbsent(counts.size() < MOST ? prefix : OTHERS, Count::new);
+    }
+
+    private static long bytes(KeyValue pair) {
+        return (long) pair.getKey().size() + pair.getValue().size();
+    }
+
+    /** Counts an existing key. */
+    void add(KeyValue pair) {
+        var count = count(pair.getKey());
+        count.keys++;
+        count.bytes += bytes(pair);
+    }
+
+    /** Counts a change, which must contain the key as it was before. */
+    void add(Event change) {
+        var count = count(change.getKv().getKey());
+        count.writes++;
+        if (change.hasPrevKv()) {
+            count.keys--;
+            count.bytes -= bytes(change.getPrevKv());
+        }
+        if (change.getType() != Event.EventType.PUT) return;
+        count.keys++;
+        count.bytes += bytes(change.getKv());
+        count.writtenBytes += bytes(change.getKv());
+    }
+
+    /** All prefixes: those with the most writes first, then the largest. */
+    List<Count> sorted() {
+        return counts.values().stream()
+                .sorted(Comparator.<Count>comparingLong(count -> -count.writes)
+                        .thenComparingLong(count -> -count.bytes)
+                        .thenComparing(count -> count.prefix, ByteString.unsignedLexicographicalComparator()))
+                .toList();
+    }
+
+    /** Sets the numbers of writes to zero. */
+    void forgetWrites() {
+        for (var count : counts.values()) {
+            count.writes = 0;
+            count.writtenBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.CommandException;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "put",
+        description = "Puts a key: put KEY VALUE. Without a value it reads one from standard input.",
+        footer = {"", "Examples:", "  actdctl put greeting hello", "  actdctl put config < config.json"})
+final class PutCommand extends ClientCommand {
+
+    @Option(names = "--lease", description = "the key ends with this lease (hexadecimal)")
+    String lease = "0";
+
+    @Option(names = "--prev-kv", description = "prints what was there before")
+    boolean prevKv;
+
+    @Option(names = "--ignore-value", description = "keeps the value")
+    boolean ignoreValue;
+
+    @Option(names = "--ignore-lease", description = "keeps the lease")
+    boolean ignoreLease;
+
+    PutRequest request(boolean mayRead) {
+        if (words.isEmpty()) throw missing();
+        if (ignoreValue && words.size() > 1) throw bad("put command needs only 1 argument when 'ignore-value' is set");
+        var request = PutRequest.newBuilder()
+                .setKey(bytes(words.getFirst()))
+                .setPrevKv(prevKv)
+                .setIgnoreValue(ignoreValue)
+                .setIgnoreLease(ignoreLease);
+        if (!ignoreValue && words.size() == 1 && !mayRead) throw missing();
+        if (!ignoreValue) request.setValue(words.size() > 1 ? bytes(words.get(1)) : piped());
+        long id = GoText.number(
+                lease, 16, true, "bad lease ID (", "), expecting ID in Hex", CommandException.BAD_ARGUMENTS);
+        return request.setLease(id).build();
+    }
+
+    private static RuntimeException missing() {
+        return bad("put command needs 1 argument and input from stdin or 2 arguments");
+    }
+
+    private static ByteString piped() {
+        try {
+            var input = ByteString.readFrom(System.in);
+            if (input.isEmpty()) throw missing();
+            return input;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    int run() {
+        requireFormat("simple", "json", "protobuf", "fields");
+        return print(ask(KVGrpc.getPutMethod(), request(true)));
+    }
+
+    int print(PutResponse answer) {
+        return show(
+                answer,
+                () -> {
+                    line("OK");
+                    if (answer.hasPrevKv()) pair(answer.getPrevKv(), false);
+                },
+                () -> {
+                    fields(answer.getHeader());
+                    if (answer.hasPrevKv()) fields("Prev", answer.getPrevKv());
+                });
+    }
+}

@@ -1,0 +1,66 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+
+/**
+ * The words of the command line with exactly the bytes that the shell gave. Java decodes them by the locale: without a locale, as
+ * in many containers, it loses all letters beyond ASCII, and it always loses bytes that are not text. Here, a word that is not
+ * UTF-8 keeps each such byte as a lone surrogate.
+ */
+final class RawArguments {
+    private static final char BYTE = 0xdc00;
+
+    private RawArguments() {}
+
+    /** The same words; if some may be damaged, they are read again from {@code /proc}. */
+    static String[] given(String[] args) {
+        for (var arg : args) {
+            if (arg.chars().anyMatch(c -> c > 0x7f || c == '?')) return reread(args);
+        }
+        return args;
+    }
+
+    private static String[] reread(String[] args) {
+        try {
+            var all = new ArrayList<String>();
+            var line = Files.readAllBytes(Path.of("/proc/self/cmdline"));
+            for (int from = 0, at = 0; at < line.length; at++) {
+                if (line[at] != 0) continue;
+                all.add(text(ByteString.copyFrom(line, from, at - from)));
+                from = at + 1;
+            }
+            return all.subList(all.size() - args.length, all.size()).toArray(String[]::new);
+        } catch (IOException e) {
+            return args;
+        }
+    }
+
+    private static String text(ByteString word) {
+        if (word.isValidUtf8()) return word.toStringUtf8();
+        var text = new StringBuilder();
+        for (byte b : word) text.append(b < 0 ? (char) (BYTE + (b & 0xff)) : (char) b);
+        return text.toString();
+    }
+
+    static ByteString bytes(String word) {
+        if (word.chars().noneMatch(c -> c > BYTE + 0x7f && c <= BYTE + 0xff)) return ByteString.copyFromUtf8(word);
+        var bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < word.length(); i++) {
+            char c = word.charAt(i);
+            if (c > BYTE + 0x7f && c <= BYTE + 0xff && (i == 0 || !Character.isHighSurrogate(word.charAt(i - 1)))) {
+                bytes.write(c - BYTE);
+            } else {
+                int end = Character.isHighSurrogate(c) ? i + 2 : i + 1;
+                bytes.writeBytes(word.substring(i, end).getBytes(StandardCharsets.UTF_8));
+                i = end - 1;
+            }
+        }
+        return ByteString.copyFrom(bytes.toByteArray());
+    }
+}

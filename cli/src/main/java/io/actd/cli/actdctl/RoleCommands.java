@@ -1,0 +1,183 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthRoleAddRequest;
+import io.actd.protocol.api.AuthRoleDeleteRequest;
+import io.actd.protocol.api.AuthRoleGetRequest;
+import io.actd.protocol.api.AuthRoleGetResponse;
+import io.actd.protocol.api.AuthRoleGrantPermissionRequest;
+import io.actd.protocol.api.AuthRoleListRequest;
+import io.actd.protocol.api.AuthRoleRevokePermissionRequest;
+import io.actd.protocol.auth.Permission;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "role",
+        description = "Roles, and what they permit.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            RoleCommands.Add.class,
+            RoleCommands.Delete.class,
+            RoleCommands.Get.class,
+            RoleCommands.All.class,
+            RoleCommands.GrantPermission.class,
+            RoleCommands.RevokePermission.class
+        })
+final class RoleCommands extends CommandGroup {
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
+
+    static void shown(ClientCommand verb, String role, AuthRoleGetResponse answer) {
+        verb.line("Role " + role);
+        verb.line("KV Read:");
+        print(verb, answer, Permission.Type.READ);
+        verb.line("KV Write:");
+        print(verb, answer, Permission.Type.WRITE);
+    }
+
+    private static void print(ClientCommand verb, AuthRoleGetResponse answer, Permission.Type type) {
+        for (var permission : answer.getPermList()) {
+            if (permission.getPermType() != type && permission.getPermType() != Permission.Type.READWRITE) continue;
+            var key = permission.getKey();
+            var end = permission.getRangeEnd();
+            boolean prefix = !key.isEmpty() && end.equals(ClientCommand.prefixEnd(key));
+            verb.line("\t" + (end.isEmpty() ? key.toStringUtf8() : range(key, end))
+                    + (prefix ? " (prefix " + key.toStringUtf8() + ")" : ""));
+        }
+    }
+
+    private static String range(ByteString key, ByteString end) {
+        return "[" + key.toStringUtf8() + ", " + (end.equals(OPEN_END) ? "<open ended>" : end.toStringUtf8() + ")");
+    }
+
+    private static ClientCommand.Range permitted(List<String> keys, boolean prefix, boolean fromKey) {
+        if (keys.size() > 1 && (prefix || fromKey)) {
+            throw ClientCommand.bad(
+                    "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
+        }
+        if (prefix && fromKey) throw ClientCommand.bad("--from-key and --prefix flags are mutually exclusive");
+        return ClientCommand.Range.of(keys, prefix, fromKey);
+    }
+
+    @Command(name = "add", description = "Adds a role: add NAME.")
+    static final class Add extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(1, 1, "role add command requires role name as its argument");
+            var request =
+                    AuthRoleAddRequest.newBuilder().setName(words.getFirst()).build();
+            var answer = ask(AuthGrpc.getRoleAddMethod(), request);
+            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " created");
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a role: delete NAME.")
+    static final class Delete extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(1, 1, "role delete command requires role name as its argument");
+            var request =
+                    AuthRoleDeleteRequest.newBuilder().setRole(words.getFirst()).build();
+            var answer = ask(AuthGrpc.getRoleDeleteMethod(), request);
+            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " deleted");
+        }
+    }
+
+    @Command(name = "get", description = "Prints what a role permits: get NAME.")
+    static final class Get extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(1, 1, "role get command requires role name as its argument");
+            requireFormat("simple", "json", "protobuf", "fields");
+            var request =
+                    AuthRoleGetRequest.newBuilder().setRole(words.getFirst()).build();
+            var answer = ask(AuthGrpc.getRoleGetMethod(), request);
+            return show(answer, () -> shown(this, words.getFirst(), answer), () -> {
+                fields(answer.getHeader());
+                for (var permission : answer.getPermList()) {
+                    line("\"PermType\" :  " + permission.getPermType());
+                    line("\"Key\" : " + GoText.quoted(permission.getKey()));
+                    line("\"RangeEnd\" : " + GoText.quoted(permission.getRangeEnd()));
+                }
+            });
+        }
+    }
+
+    @Command(name = "list", description = "Lists all roles.")
+    static final class All extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(0, 0, "role list command requires no arguments");
+            requireFormat("simple", "json", "protobuf", "fields");
+            var answer = ask(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+            return show(answer, () -> answer.getRolesList().forEach(this::line), () -> {
+                fields(answer.getHeader());
+                line("\"Roles\" : "
+                        + answer.getRolesList().stream().map(GoText::quoted).collect(Collectors.joining(" ")));
+            });
+        }
+    }
+
+    @Command(
+            name = "grant-permission",
+            description = "Permits something: grant-permission ROLE read|write|readwrite KEY [END].",
+            footer = {"", "Example:", "  actdctl role grant-permission reader read config/ --prefix"})
+    static final class GrantPermission extends ClientCommand {
+        private static final Map<String, Permission.Type> TYPES = Map.of(
+                "read", Permission.Type.READ, "write", Permission.Type.WRITE, "readwrite", Permission.Type.READWRITE);
+
+        @Option(names = "--prefix", description = "all keys that begin so")
+        boolean prefix;
+
+        @Option(names = "--from-key", description = "all keys from there on")
+        boolean fromKey;
+
+        @Override
+        int run() {
+            requireWords(
+                    3, 4, "role grant command requires role name, permission type, and key [endkey] as its argument");
+            var type = TYPES.get(words.get(1).toLowerCase(Locale.ROOT));
+            if (type == null) throw bad("invalid permission type: " + words.get(1));
+            var range = permitted(words.subList(2, words.size()), prefix, fromKey);
+            var permission = Permission.newBuilder()
+                    .setPermType(type)
+                    .setKey(range.key())
+                    .setRangeEnd(range.end());
+            var request = AuthRoleGrantPermissionRequest.newBuilder()
+                    .setName(words.getFirst())
+                    .setPerm(permission);
+            var answer = ask(AuthGrpc.getRoleGrantPermissionMethod(), request.build());
+            return done(answer, answer.getHeader(), "Role " + words.getFirst() + " updated");
+        }
+    }
+
+    @Command(name = "revoke-permission", description = "Takes a permission back: revoke-permission ROLE KEY [END].")
+    static final class RevokePermission extends ClientCommand {
+        @Option(names = "--prefix", description = "all keys that begin so")
+        boolean prefix;
+
+        @Option(names = "--from-key", description = "all keys from there on")
+        boolean fromKey;
+
+        @Override
+        int run() {
+            requireWords(2, 3, "role revoke-permission command requires role name and key [endkey] as its argument");
+            var role = words.getFirst();
+            var range = permitted(words.subList(1, words.size()), prefix, fromKey);
+            var request = AuthRoleRevokePermissionRequest.newBuilder()
+                    .setRole(role)
+                    .setKey(range.key())
+                    .setRangeEnd(range.end());
+            var answer = ask(AuthGrpc.getRoleRevokePermissionMethod(), request.build());
+            var what = range.end().isEmpty()
+                    ? "key " + range.key().toStringUtf8()
+                    : "range " + range(range.key(), range.end());
+            return done(answer, answer.getHeader(), "Permission of " + what + " is revoked from role " + role);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.ProgressBar;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.SnapshotRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Set;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "snapshot",
+        description = "Backups. \"actdutl snapshot\" looks at them and restores them.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = SnapshotCommands.Save.class)
+final class SnapshotCommands extends CommandGroup {
+    @Command(
+            name = "save",
+            description = "Writes all keys, leases and users of one server to a file: save FILE.",
+            footer = {"", "Example:", "  actdctl --endpoints 10.0.0.1:2379 snapshot save backup.db"})
+    static final class Save extends ClientCommand {
+        private static final int NOT_SAVED = 5;
+
+        @Override
+        int run() {
+            requireWords(1, 1, "snapshot save expects one argument <filename>");
+            if (flags().urls().size() != 1) {
+                throw new CommandException(
+                        NOT_SAVED,
+                        "snapshot must be requested to one selected node, not multiple " + flags().endpoints);
+            }
+            var file = Path.of(words.getFirst()).toAbsolutePath();
+            var part = file.resolveSibling(file.getFileName() + ".part");
+            try {
+                var version = save(
+                        remote(),
+                        part,
+                        flags().commandTimeout == null
+                                ? Long.MAX_VALUE
+                                : flags().timeout().toNanos());
+                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+                try (var directory = FileChannel.open(file.resolveSibling("."))) {
+                    directory.force(true);
+                }
+                line("Snapshot saved at " + words.getFirst());
+                if (!version.isEmpty()) line("Server version " + version);
+                return 0;
+            } catch (IOException e) {
+                throw new CommandException(NOT_SAVED, CommandRunner.reason(e));
+            } catch (RpcException e) {
+                throw new CommandException(NOT_SAVED, e.text());
+            } finally {
+                part.toFile().delete();
+            }
+        }
+
+        /**
+         * Saves and checks a snapshot, and returns the version of the store.
+         *
+         * @param nanos how long to wait for each part
+         */
+        static String save(RpcClient remote, Path part, long nanos) throws IOException {
+            Files.deleteIfExists(part);
+            var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+            var options = Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+            try (var out = FileChannel.open(part, options, ownerOnly);
+                    var stream = remote.stream(MaintenanceGrpc.getSnapshotMethod())) {
+                stream.send(SnapshotRequest.getDefaultInstance(), true);
+                var sha256 = MessageDigest.getInstance("SHA-256");
+                byte[] last = {};
+                var version = "";
+                ProgressBar progress = null;
+                for (var next = stream.next(nanos); next != null; next = stream.next(nanos)) {
+                    var bytes = next.getBlob().toByteArray();
+                    if (progress == null) progress = new ProgressBar("saving", next.getRemainingBytes() + bytes.length);
+                    sha256.update(last);
+                    for (var rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) out.write(rest);
+                    last = bytes;
+                    version = next.getVersion();
+                    progress.add(bytes.length);
+                }
+                if (progress != null) progress.close();
+                // The last part is the checksum of all parts before.
+                if (!Arrays.equals(last, sha256.digest())) {
+                    throw new IOException(
+                            "sha256 checksum not found [bytes: " + out.size() + "]: the snapshot is not whole");
+                }
+                out.force(true);
+                return version;
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.actd.cli.actdctl;
+
+import com.google.protobuf.ByteString;
+import io.actd.cli.common.ByteSizes;
+import io.actd.cli.common.ProgressBar;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchRequest;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "top",
+        description = {
+            "Shows live how many keys and bytes lie below which prefix, and where is written: top [PREFIX].",
+            "",
+            "It reads all keys once, and then follows the changes. Reads are not counted, for servers do not tell them."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  actdctl top                           # until Ctrl-C",
+            "  actdctl top /registry/ --depth 1",
+            "  actdctl top --once -w json            # what takes the space"
+        })
+final class TopCommand extends ClientCommand {
+    private static final long PAGE_BYTES = 2 << 20;
+    private static final long LARGEST_PAGE = 1000;
+    private static final String CLEAR = "\u001b[H\u001b[J";
+
+    @Option(names = "--depth", description = "parts of a prefix, each ended by / (default ${DEFAULT-VALUE})")
+    int depth = 2;
+
+    @Option(names = "--rows", description = "at most so many prefixes (default ${DEFAULT-VALUE})")
+    int rows = 20;
+
+    @Option(names = "--interval", description = "default ${DEFAULT-VALUE}")
+    String interval = "1s";
+
+    @Option(names = "--once", description = "shows what is there, and ends")
+    boolean once;
+
+    private final boolean screen = Boolean.getBoolean("actd.screen");
+
+    @Override
+    int run() {
+        requireWords(0, 1, "top needs one argument at most: a prefix");
+        requireFormat("simple", "json");
+        var range = Range.of(words.isEmpty() ? List.of("") : words, true, false);
+        int given = words.isEmpty() ? 0 : bytes(words.getFirst()).size();
+        boolean begun = false;
+        while (true) {
+            try (var remote = new RpcClient(flags().settings())) {
+                var prefixes = new PrefixStats(given, depth);
+                long revision = readAll(remote, range, prefixes);
+                begun = true;
+                if (once) {
+                    show(prefixes, revision, 0);
+                    return 0;
+                }
+                follow(remote, range, prefixes, revision);
+            } catch (RpcException e) {
+                if (!begun || e.code() != RpcException.UNAVAILABLE) throw e;
+                complain(e.text() + "; trying again");
+            }
+        }
+    }
+
+    /** Counts all keys at one revision, and returns that revision. */
+    private static long readAll(RpcClient remote, Range range, PrefixStats prefixes) {
+        long revision = 0;
+        long limit = 20;
+        var from = range.key();
+        try (var progress = new ProgressBar("reading", 0)) {
+            while (true) {
+                var page = remote.call(
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder()
+                                .setKey(from)
+                                .setRangeEnd(range.end())
+                                .setRevision(revision)
+                                .setLimit(limit)
+                                .build());
+                if (revision == 0) revision = page.getHeader().getRevision();
+                page.getKvsList().forEach(prefixes::add);
+                if (!page.getMore()) return revision;
+                long bytes = page.getSerializedSize();
+                progress.add(bytes);
+                from = page.getKvs(page.getKvsCount() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
+                limit = Math.clamp(PAGE_BYTES * page.getKvsCount() / bytes, 1, LARGEST_PAGE);
+            }
+        }
+    }
+
+    private void follow(RpcClient remote, Range range, PrefixStats prefixes, long from) {
+        var watch = WatchCreateRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setStartRevision(from + 1)
+                .setPrevKv(true)
+                .setFragment(true);
+        long everyNanos = Math.max(1, GoText.duration("interval", interval).toNanos());
+        long revision = from;
+        try (var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+            stream.send(WatchRequest.newBuilder().setCreateRequest(watch).build(), false);
+            show(prefixes, revision, 0);
+            for (long shown = System.nanoTime(); ; ) {
+                long left = shown + everyNanos - System.nanoTime();
+                var answer = left <= 0 ? null : BackupRecorder.next(stream, left);
+                if (answer != null) {
+                    if (answer.getCanceled())
+                        throw new RpcException(RpcException.UNAVAILABLE, "the watch was canceled");
+                    answer.getEventsList().forEach(prefixes::add);
+                    revision = Math.max(revision, answer.getHeader().getRevision());
+                    continue;
+                }
+                long now = System.nanoTime();
+                show(prefixes, revision, (now - shown) / 1e9);
+                prefixes.forgetWrites();
+                shown = now;
+            }
+        }
+    }
+
+    /** @param seconds the time in which the writes came */
+    private void show(PrefixStats prefixes, long revision, double seconds) {
+        var all = prefixes.sorted();
+        double per = seconds > 0 ? 1 / seconds : 0;
+        long keys = all.stream().mapToLong(count -> count.keys).sum();
+        long bytes = all.stream().mapToLong(count -> count.bytes).sum();
+        long writes = all.stream().mapToLong(count -> count.writes).sum();
+        if (screen && !once) print(CLEAR);
+        if (format().equals("simple")) {
+            line(String.format(
+                    Locale.ROOT,
+                    "revision %d, %d keys, %s, %.0f writes/s",
+                    revision,
+                    keys,
+                    ByteSizes.text(bytes),
+                    writes * per));
+            line(String.format("%10s %8s %9s %9s  %s", "KEYS", "SIZE", "WRITES/S", "BYTES/S", "PREFIX"));
+        }
+        for (var count : all.subList(0, Math.min(rows, all.size()))) {
+            line(format().equals("simple") ? row(count, per) : json(count, revision, per));
+        }
+        flush();
+    }
+
+    private static String row(PrefixStats.Count count, double per) {
+        var prefix = count.prefix.isEmpty() ? "(others)" : GoText.quoted(count.prefix);
+        return String.format(
+                Locale.ROOT,
+                "%10d %8s %9.0f %9s  %s",
+                count.keys,
+                ByteSizes.text(count.bytes),
+                count.writes * per,
+                ByteSizes.text((long) (count.writtenBytes * per)),
+                prefix.startsWith("\"") ? prefix.substring(1, prefix.length() - 1) : prefix);
+    }
+
+    private static String json(PrefixStats.Count count, long revision, double per) {
+        return String.format(
+                Locale.ROOT,
+                "{\"revision\":%d,\"prefix\":%s,\"keys\":%d,\"bytes\":%d,\"writesPerSecond\":%.1f,\"bytesPerSecond\":%.0f}",
+                revision,
+                GoJson.string(count.prefix.toStringUtf8()),
+                count.keys,
+                count.bytes,
+                count.writes * per,
+                count.writtenBytes * per);
+    }
+}

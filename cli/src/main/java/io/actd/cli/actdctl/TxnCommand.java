@@ -1,0 +1,172 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.Compare.CompareResult;
+import io.actd.protocol.api.Compare.CompareTarget;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.TxnRequest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(
+        name = "txn",
+        description = {
+            "Does several things at once, if conditions hold. Reads from standard input, each part up to an empty line:"
+                    + " conditions, commands if all hold, commands if not."
+        },
+        footer = {
+            "",
+            "Conditions compare version, create, mod, value or lease:  value(\"KEY\") = \"VALUE\"",
+            "Commands are get, put and del with their flags.",
+            "",
+            "Example:",
+            "  printf 'version(\"lock\") = \"0\"\\n\\nput lock mine\\n\\nget lock\\n\\n' | actdctl txn"
+        })
+final class TxnCommand extends ClientCommand {
+    private static final int BAD_INPUT = 3;
+    private static final Pattern COMPARE =
+            Pattern.compile("([^()]*)\\((.*?)\\)\\s*([<>=!]+)\\s*(\"(?:[^\"\\\\]|\\\\.)*\")\\s*");
+
+    @Option(
+            names = {"-i", "--interactive"},
+            description = "says what it waits for")
+    boolean interactive;
+
+    @Override
+    int run() {
+        requireWords(0, 0, "txn command does not accept argument");
+        requireFormat("simple", "json", "protobuf", "fields");
+        var request = TxnRequest.newBuilder();
+        var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (var line : part("compares:", input)) request.addCompare(compare(line));
+        for (var line : part("success requests (get, put, del):", input)) request.addSuccess(operation(line));
+        for (var line : part("failure requests (get, put, del):", input)) request.addFailure(operation(line));
+        var answer = ask(KVGrpc.getTxnMethod(), request.build());
+        return show(
+                answer,
+                () -> {
+                    line(answer.getSucceeded() ? "SUCCESS" : "FAILURE");
+                    for (var result : answer.getResponsesList()) {
+                        line("");
+                        print(result);
+                    }
+                },
+                () -> {
+                    fields(answer.getHeader());
+                    line("\"Succeeded\" : " + answer.getSucceeded());
+                    answer.getResponsesList().forEach(this::print);
+                });
+    }
+
+    private List<String> part(String prompt, BufferedReader input) {
+        if (interactive) {
+            line(prompt);
+            flush();
+        }
+        var lines = new ArrayList<String>();
+        try {
+            for (var line = input.readLine(); line == null || !line.isBlank(); line = input.readLine()) {
+                // If the input is cut off, nothing may be done.
+                if (line == null) {
+                    complain("the input ends too early: behind each of the three parts there is an empty line");
+                    throw new CommandException(BAD_INPUT, "EOF");
+                }
+                lines.add(line.strip());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return lines;
+    }
+
+    static Compare compare(String line) {
+        var parts = COMPARE.matcher(line);
+        if (!parts.matches()) throw new CommandException(BAD_INPUT, "malformed comparison: " + line);
+        var key = parts.group(2).strip();
+        var value = GoText.unquoted(parts.group(4));
+        var compare = Compare.newBuilder()
+                .setKey(bytes(key.startsWith("\"") ? GoText.unquoted(key) : key))
+                .setResult(
+                        switch (parts.group(3)) {
+                            case "=" -> CompareResult.EQUAL;
+                            case "!=" -> CompareResult.NOT_EQUAL;
+                            case "<" -> CompareResult.LESS;
+                            case ">" -> CompareResult.GREATER;
+                            default -> throw new CommandException(BAD_INPUT, "invalid txn compare request: " + line);
+                        });
+        try {
+            switch (parts.group(1).strip()) {
+                case "ver", "version" ->
+                    compare.setTarget(CompareTarget.VERSION).setVersion(Long.parseLong(value));
+                case "c", "create" -> compare.setTarget(CompareTarget.CREATE).setCreateRevision(Long.parseLong(value));
+                case "m", "mod" -> compare.setTarget(CompareTarget.MOD).setModRevision(Long.parseLong(value));
+                case "val", "value" -> compare.setTarget(CompareTarget.VALUE).setValue(bytes(value));
+                case "lease" -> compare.setTarget(CompareTarget.LEASE).setLease(Long.parseLong(value, 16));
+                default ->
+                    throw new CommandException(
+                            BAD_INPUT, "malformed comparison: " + line + " (unknown target " + parts.group(1) + ")");
+            }
+        } catch (NumberFormatException e) {
+            throw new CommandException(BAD_INPUT, "invalid txn compare request: " + line);
+        }
+        return compare.build();
+    }
+
+    static RequestOp operation(String line) {
+        var words = GoText.words(line);
+        var rest = words.subList(1, words.size()).toArray(String[]::new);
+        try {
+            return switch (words.getFirst()) {
+                case "get" ->
+                    RequestOp.newBuilder()
+                            .setRequestRange(parsed(new GetCommand(), rest).request())
+                            .build();
+                case "put" ->
+                    RequestOp.newBuilder()
+                            .setRequestPut(parsed(new PutCommand(), rest).request(false))
+                            .build();
+                case "del" ->
+                    RequestOp.newBuilder()
+                            .setRequestDeleteRange(
+                                    parsed(new DelCommand(), rest).request())
+                            .build();
+                default -> throw new CommandException(BAD_INPUT, "invalid txn request: " + line);
+            };
+        } catch (ParameterException e) {
+            throw new CommandException(BAD_INPUT, "invalid txn request: " + line);
+        }
+    }
+
+    private static <V extends ClientCommand> V parsed(V verb, String... words) {
+        new CommandLine(verb).parseArgs(words);
+        return verb;
+    }
+
+    private void print(ResponseOp result) {
+        switch (result.getResponseCase()) {
+            case RESPONSE_RANGE -> as(new GetCommand()).print(result.getResponseRange());
+            case RESPONSE_PUT -> as(new PutCommand()).print(result.getResponsePut());
+            case RESPONSE_DELETE_RANGE -> as(new DelCommand()).print(result.getResponseDeleteRange());
+            case RESPONSE_TXN, RESPONSE_NOT_SET -> line("\"Unknown\" : " + result);
+        }
+    }
+
+    /** Lets another command print to the output of this command. */
+    private <V extends ClientCommand> V as(V verb) {
+        verb.spec = spec;
+        return verb;
+    }
+}

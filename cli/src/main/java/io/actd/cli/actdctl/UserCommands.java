@@ -1,0 +1,186 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthRoleGetRequest;
+import io.actd.protocol.api.AuthUserAddRequest;
+import io.actd.protocol.api.AuthUserChangePasswordRequest;
+import io.actd.protocol.api.AuthUserDeleteRequest;
+import io.actd.protocol.api.AuthUserGetRequest;
+import io.actd.protocol.api.AuthUserGetResponse;
+import io.actd.protocol.api.AuthUserGrantRoleRequest;
+import io.actd.protocol.api.AuthUserListRequest;
+import io.actd.protocol.api.AuthUserRevokeRoleRequest;
+import io.actd.protocol.auth.UserAddOptions;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "user",
+        description = "Users.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            UserCommands.Add.class,
+            UserCommands.Delete.class,
+            UserCommands.Get.class,
+            UserCommands.All.class,
+            UserCommands.Passwd.class,
+            UserCommands.GrantRole.class,
+            UserCommands.RevokeRole.class
+        })
+final class UserCommands extends CommandGroup {
+    private static String typed(boolean interactive, String user) {
+        if (interactive) return PasswordPrompt.choose(user);
+        try {
+            var line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            return line == null ? "" : line;
+        } catch (IOException e) {
+            throw CommandException.error("no password on standard input: " + e.getMessage());
+        }
+    }
+
+    @Command(name = "add", description = "Adds a user: add NAME[:PASSWORD]. Asks for the password.")
+    static final class Add extends ClientCommand {
+        @Option(names = "--new-user-password", description = "the password")
+        String newPassword = "";
+
+        @Option(names = "--no-password", description = "logs in with a certificate only")
+        boolean noPassword;
+
+        @Option(
+                names = "--interactive",
+                defaultValue = "true",
+                fallbackValue = "true",
+                description = "=false: reads it from standard input")
+        boolean interactive = true;
+
+        @Override
+        int run() {
+            requireWords(1, 1, "user add command requires user name as its argument");
+            requireFormat("simple", "json", "protobuf", "fields");
+            var name = words.getFirst();
+            var request = AuthUserAddRequest.newBuilder()
+                    .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword));
+            int colon = name.indexOf(':');
+            if (noPassword) {
+                request.setName(name);
+            } else if (!newPassword.isEmpty()) {
+                request.setName(name).setPassword(newPassword);
+            } else if (colon >= 0) {
+                if (colon == 0) throw bad("empty user name is not allowed");
+                request.setName(name.substring(0, colon)).setPassword(name.substring(colon + 1));
+            } else {
+                request.setName(name).setPassword(typed(interactive, name));
+            }
+            var answer = ask(AuthGrpc.getUserAddMethod(), request.build());
+            return done(answer, answer.getHeader(), "User " + request.getName() + " created");
+        }
+    }
+
+    @Command(name = "delete", description = "Deletes a user: delete NAME.")
+    static final class Delete extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(1, 1, "user delete command requires user name as its argument");
+            var request =
+                    AuthUserDeleteRequest.newBuilder().setName(words.getFirst()).build();
+            var answer = ask(AuthGrpc.getUserDeleteMethod(), request);
+            return done(answer, answer.getHeader(), "User " + words.getFirst() + " deleted");
+        }
+    }
+
+    @Command(name = "get", description = "Prints the roles of a user: get NAME.")
+    static final class Get extends ClientCommand {
+        @Option(names = "--detail", description = "also what they permit")
+        boolean detail;
+
+        @Override
+        int run() {
+            requireWords(1, 1, "user get command requires user name as its argument");
+            requireFormat("simple", "json", "protobuf");
+            var name = words.getFirst();
+            var answer = ask(
+                    AuthGrpc.getUserGetMethod(),
+                    AuthUserGetRequest.newBuilder().setName(name).build());
+            if (!detail) {
+                return show(answer, () -> line("User: " + name + "\nRoles:" + spaced(answer)), null);
+            }
+            line("User: " + name);
+            for (var role : answer.getRolesList()) {
+                line("");
+                var found = ask(
+                        AuthGrpc.getRoleGetMethod(),
+                        AuthRoleGetRequest.newBuilder().setRole(role).build());
+                show(found, () -> RoleCommands.shown(this, role, found), null);
+            }
+            return 0;
+        }
+
+        private static String spaced(AuthUserGetResponse answer) {
+            return answer.getRolesCount() == 0 ? "" : " " + String.join(" ", answer.getRolesList());
+        }
+    }
+
+    @Command(name = "list", description = "Lists all users.")
+    static final class All extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(0, 0, "user list command requires no arguments");
+            requireFormat("simple", "json", "protobuf");
+            var answer = ask(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+            return show(answer, () -> answer.getUsersList().forEach(this::line), null);
+        }
+    }
+
+    @Command(name = "passwd", description = "Gives a user another password: passwd NAME.")
+    static final class Passwd extends ClientCommand {
+        @Option(
+                names = "--interactive",
+                defaultValue = "true",
+                fallbackValue = "true",
+                description = "=false: reads it from standard input")
+        boolean interactive = true;
+
+        @Override
+        int run() {
+            requireWords(1, 1, "user passwd command requires user name as its argument");
+            var name = words.getFirst();
+            var request =
+                    AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(typed(interactive, name));
+            var answer = ask(AuthGrpc.getUserChangePasswordMethod(), request.build());
+            return done(answer, answer.getHeader(), "Password updated");
+        }
+    }
+
+    @Command(name = "grant-role", description = "Gives a user a role: grant-role USER ROLE.")
+    static final class GrantRole extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(2, 2, "user grant command requires user name and role name as its argument");
+            var request = AuthUserGrantRoleRequest.newBuilder()
+                    .setUser(words.get(0))
+                    .setRole(words.get(1))
+                    .build();
+            var answer = ask(AuthGrpc.getUserGrantRoleMethod(), request);
+            return done(answer, answer.getHeader(), "Role " + words.get(1) + " is granted to user " + words.get(0));
+        }
+    }
+
+    @Command(name = "revoke-role", description = "Takes a role from a user: revoke-role USER ROLE.")
+    static final class RevokeRole extends ClientCommand {
+        @Override
+        int run() {
+            requireWords(2, 2, "user revoke-role requires user name and role name as its argument");
+            var request = AuthUserRevokeRoleRequest.newBuilder()
+                    .setName(words.get(0))
+                    .setRole(words.get(1))
+                    .build();
+            var answer = ask(AuthGrpc.getUserRevokeRoleMethod(), request);
+            return done(answer, answer.getHeader(), "Role " + words.get(1) + " is revoked from user " + words.get(0));
+        }
+    }
+}

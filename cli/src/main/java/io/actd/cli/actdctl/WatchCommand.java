@@ -1,0 +1,224 @@
+package io.actd.cli.actdctl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.rpc.RpcClient;
+import io.actd.cli.rpc.RpcException;
+import io.actd.cli.rpc.RpcStream;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchProgressRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(
+        name = "watch",
+        description = {
+            "Prints every change of a key or a range of keys: watch KEY [END] [-- COMMAND...].",
+            "",
+            "It goes on when servers are restarted, and misses nothing. COMMAND is run for each change, which it finds in"
+                    + " ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY, ETCD_WATCH_VALUE and ETCD_WATCH_REVISION."
+        },
+        footer = {"", "Example:", "  actdctl watch --prefix config/ -- ./reload"})
+final class WatchCommand extends ClientCommand {
+    private static final int CANCELED = 5;
+    private static final long A_WHILE_MILLIS = 500;
+
+    @Option(
+            names = {"-i", "--interactive"},
+            description = "reads lines \"watch KEY...\" and \"progress\"")
+    boolean interactive;
+
+    @Option(names = "--rev", description = "from this revision on")
+    long revision;
+
+    @Option(names = "--prefix", description = "all keys that begin so")
+    boolean prefix;
+
+    @Option(names = "--prev-kv", description = "also prints what was there before")
+    boolean prevKv;
+
+    @Option(names = "--progress-notify", description = "also prints how far the server is")
+    boolean progressNotify;
+
+    private final Set<RpcStream<WatchRequest, WatchResponse>> open = ConcurrentHashMap.newKeySet();
+
+    @Override
+    int run() {
+        requireFormat("simple", "json", "fields");
+        if (!interactive) return watch(this);
+        try (var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (var line = lines.readLine(); line != null; line = lines.readLine()) obey(GoText.words(line));
+        } catch (IOException e) {
+            throw new CommandException(3, "Error reading watch request line: " + e.getMessage());
+        }
+        throw new CommandException(3, "error reading watch request line: EOF");
+    }
+
+    private void obey(List<String> line) {
+        if (line.isEmpty()) return;
+        switch (line.getFirst()) {
+            case "progress" -> {
+                var ask = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance());
+                for (var stream : open) stream.send(ask.build(), false);
+            }
+            case "watch" -> {
+                var other = new WatchCommand();
+                try {
+                    new CommandLine(other)
+                            .parseArgs(line.subList(1, line.size()).toArray(String[]::new));
+                    range(other);
+                } catch (ParameterException | CommandException e) {
+                    complain("Invalid command " + String.join(" ", line) + " (" + e.getMessage() + ")");
+                    return;
+                }
+                Thread.startVirtualThread(() -> watchAside(other));
+            }
+            default -> complain("Invalid command " + line.getFirst() + " (only support watch and progress)");
+        }
+    }
+
+    /** Runs another watch, whose failure does not end the others. */
+    private void watchAside(WatchCommand wanted) {
+        try {
+            watch(wanted);
+        } catch (RuntimeException e) {
+            complain("Error: " + CommandRunner.reason(e));
+        }
+    }
+
+    private static List<String> keys(WatchCommand wanted) {
+        var key = System.getenv("ETCDCTL_WATCH_KEY");
+        if (key == null) return wanted.words;
+        if (!wanted.words.isEmpty()) throw bad("bad number of arguments (found conflicting environment key)");
+        var end = System.getenv("ETCDCTL_WATCH_RANGE_END");
+        return end == null ? List.of(key) : List.of(key, end);
+    }
+
+    private static Range range(WatchCommand wanted) {
+        var keys = keys(wanted);
+        if (keys.isEmpty() || keys.size() > 2 || (keys.size() == 2 && wanted.prefix))
+            throw bad("bad number of arguments");
+        return Range.of(keys, wanted.prefix, false);
+    }
+
+    private int watch(WatchCommand wanted) {
+        var range = range(wanted);
+        var create = WatchCreateRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setFragment(true)
+                .setPrevKv(wanted.prevKv)
+                .setProgressNotify(wanted.progressNotify);
+        var position = new WatchPosition(wanted.revision);
+        boolean begun = false;
+        while (true) {
+            try (var remote = new RpcClient(flags().settings());
+                    var stream = remote.stream(WatchGrpc.getWatchMethod())) {
+                create.setStartRevision(position.resume());
+                stream.send(WatchRequest.newBuilder().setCreateRequest(create).build(), false);
+                open.add(stream);
+                for (var next = next(stream); next != null; next = next(stream)) {
+                    if (next.getCanceled()) return canceled(next);
+                    begun = true;
+                    var unseen = position.advance(next);
+                    if (unseen != null) show(unseen);
+                }
+            } catch (RpcException e) {
+                if (e.code() != RpcException.UNAVAILABLE || !begun) throw e;
+                waitAWhile();
+            }
+        }
+    }
+
+    private @Nullable WatchResponse next(RpcStream<WatchRequest, WatchResponse> stream) {
+        return stream.next(Long.MAX_VALUE);
+    }
+
+    private static void waitAWhile() {
+        try {
+            Thread.sleep(A_WHILE_MILLIS);
+        } catch (InterruptedException e) {
+            throw CommandException.error("interrupted");
+        }
+    }
+
+    private int canceled(WatchResponse last) {
+        var reason = last.getCompactRevision() > 0
+                ? "etcdserver: mvcc: required revision has been compacted"
+                : last.getCancelReason();
+        complain("watch was canceled (" + reason + ")");
+        throw new CommandException(CANCELED, "watch is canceled by the server");
+    }
+
+    private synchronized void show(WatchResponse answer) {
+        if (answer.getCreated() && answer.getEventsCount() == 0) return;
+        boolean progress = answer.getEventsCount() == 0;
+        switch (format()) {
+            case "simple" -> {
+                if (progress) line("progress notify: " + answer.getHeader().getRevision());
+                answer.getEventsList().forEach(this::simple);
+            }
+            case "fields" -> {
+                fields(answer.getHeader());
+                for (var event : answer.getEventsList()) {
+                    line("\"Type\" : " + event.getType());
+                    if (event.hasPrevKv()) fields("Prev", event.getPrevKv());
+                    fields("", event.getKv());
+                }
+            }
+            default -> line(json(answer));
+        }
+        flush();
+        if (!flags().command.isEmpty()) answer.getEventsList().forEach(event -> execute(event, answer));
+    }
+
+    private void simple(Event event) {
+        line(event.getType());
+        if (event.hasPrevKv()) pair(event.getPrevKv(), false);
+        pair(event.getKv(), false);
+    }
+
+    private static String json(WatchResponse answer) {
+        return "{\"Header\":" + GoJson.of(answer.getHeader()) + ",\"Events\":"
+                + answer.getEventsList().stream().map(GoJson::of).collect(Collectors.joining(",", "[", "]"))
+                + ",\"CompactRevision\":" + answer.getCompactRevision() + ",\"Canceled\":" + answer.getCanceled()
+                + ",\"Created\":" + answer.getCreated() + ",\"CancelReason\":" + GoJson.string(answer.getCancelReason())
+                + "}";
+    }
+
+    private void execute(Event event, WatchResponse answer) {
+        try {
+            var process = new ProcessBuilder(new ArrayList<>(flags().command)).inheritIO();
+            var environment = process.environment();
+            environment.put(
+                    "ETCD_WATCH_REVISION", Long.toString(answer.getHeader().getRevision()));
+            environment.put(
+                    "ETCD_WATCH_EVENT_TYPE", GoText.quoted(event.getType().name()));
+            environment.put("ETCD_WATCH_KEY", GoText.quoted(event.getKv().getKey()));
+            environment.put("ETCD_WATCH_VALUE", GoText.quoted(event.getKv().getValue()));
+            int code = process.start().waitFor();
+            if (code != 0)
+                throw CommandException.error("command " + flags().command + " error (exit status " + code + ")");
+        } catch (IOException e) {
+            throw CommandException.error("command " + flags().command + " error (" + e.getMessage() + ")");
+        } catch (InterruptedException e) {
+            throw CommandException.error("interrupted");
+        }
+    }
+}

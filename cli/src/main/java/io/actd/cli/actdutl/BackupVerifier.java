@@ -1,0 +1,137 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.BackupSeries;
+import io.actd.cli.backup.SavedSnapshot;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.protocol.api.HashKVResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Checks a whole backup: it adds the changes to the snapshots, and compares the resulting hashes with those that the server gave
+ * for the same revisions. It keeps the keys in memory, but no values.
+ */
+final class BackupVerifier {
+    private final Consumer<String> complaints;
+    private int snapshots;
+    private int files;
+    private int hashes;
+    private int problems;
+
+    BackupVerifier(Consumer<String> complaints) {
+        this.complaints = complaints;
+    }
+
+    /** Returns the report if the backup is good; else it fails. */
+    String check(BackupDirectory backup) throws IOException {
+        var all = backup.series();
+        if (all.isEmpty()) throw CommandException.error(backup.path() + " holds no backup of \"actdctl backup run\"");
+        for (var series : all) check(series);
+        if (problems > 0) throw CommandException.error(problems + " problems in " + backup.path());
+        if (snapshots == 0)
+            throw CommandException.error(backup.path() + " has no snapshot yet: nothing can be restored");
+        return backup.path() + " is sound: " + snapshots + " snapshots, " + files + " files of changes; " + hashes
+                + " times the replay had the hash that the server told";
+    }
+
+    private interface Part {
+        void check() throws IOException;
+    }
+
+    private void attempt(String what, Part part) {
+        try {
+            part.check();
+        } catch (IOException | CommandException e) {
+            var reason = CommandRunner.reason(e);
+            complaints.accept(reason.contains(what) ? reason : what + ": " + reason);
+            problems++;
+        }
+    }
+
+    private void check(BackupSeries series) {
+        for (var snapshot : series.snapshots()) {
+            snapshots++;
+            attempt(snapshot.path().toString(), () -> {
+                long revision = SnapshotVerifier.revision(snapshot.path());
+                if (revision != snapshot.revision()) throw new IOException("it holds revision " + revision);
+            });
+        }
+        files += series.changes().size();
+        if (series.changes().isEmpty()) return;
+        var told = new ArrayList<HashKVResponse>();
+        attempt(series.directory().toString(), () -> {
+            try (var reader = series.allChanges()) {
+                while (reader.next((change, sub) -> {})) {
+                    if (reader.message() instanceof HashKVResponse hash) told.add(hash);
+                }
+            }
+        });
+        var previous = HashKVResponse.getDefaultInstance();
+        for (var hash : told) {
+            if (hash.equals(previous)) continue; // nothing was written between two snapshots
+            for (var snapshot : snapshotsBetween(series, previous.getHashRevision(), hash.getHashRevision())) {
+                attempt(snapshot.path().toString(), () -> compare(series, snapshot, hash));
+            }
+            previous = hash;
+        }
+    }
+
+    /**
+     * The snapshots to compare with the hash of revision {@code to}: all since the previous hash, that of revision {@code from}.
+     * Usually these are two. They are more if the server or the backup ended before the hash of a snapshot was saved.
+     */
+    private static List<SavedSnapshot> snapshotsBetween(BackupSeries series, long from, long to) {
+        var first = series.snapshotBefore(Math.min(from, to));
+        return series.snapshots().stream()
+                .dropWhile(each -> first != null && each.revision() < first.revision())
+                .filter(each -> each.revision() == to || (each.revision() < to && series.goesOnFrom(each)))
+                .toList();
+    }
+
+    private void compare(BackupSeries series, SavedSnapshot snapshot, HashKVResponse told) throws IOException {
+        // For a revision it has compacted, the server's hash covers rows that the snapshot lacks.
+        if (compacted(snapshot) > told.getCompactRevision()) return;
+        long revision = told.getHashRevision();
+        var replayed = RevisionRecords.hashKv(
+                rows -> play(series, snapshot, revision, rows), told.getCompactRevision(), revision);
+        if (replayed.hash() != told.getHash()) {
+            throw new IOException("with the changes up to revision " + revision + " it has the hash "
+                    + Integer.toUnsignedString(replayed.hash()) + ", and the server had "
+                    + Integer.toUnsignedString(told.getHash()));
+        }
+        hashes++;
+    }
+
+    /** The revision up to which the snapshot is compacted; -1 if it never was. */
+    private static long compacted(SavedSnapshot snapshot) throws IOException {
+        var revision = new long[] {-1};
+        try (var store = StoreFile.open(snapshot.path())) {
+            store.file()
+                    .read(
+                            "meta",
+                            (key, value) -> revision[0] = Math.max(revision[0], RevisionRecords.compacted(key, value)));
+        }
+        return revision[0];
+    }
+
+    private static void play(BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.Consumer rows)
+            throws IOException {
+        try (var store = StoreFile.open(snapshot.path())) {
+            store.file().read("key", rows::row);
+        }
+        if (snapshot.revision() == to) return;
+        try (var changes = series.changesBehind(snapshot.revision())) {
+            boolean more = true;
+            while (more && changes.revisions().whole() < to) {
+                more = changes.next((change, sub) -> {
+                    if (change.getKv().getModRevision() > snapshot.revision()) RevisionRecords.tell(change, sub, rows);
+                });
+            }
+        }
+    }
+}

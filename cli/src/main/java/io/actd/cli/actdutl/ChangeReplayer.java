@@ -1,0 +1,103 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.backup.RestorePoint;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.ProgressBar;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.state.EtcdRecords;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import io.actd.protocol.api.WatchResponse;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Adds the changes of a backup between its snapshot and the wanted revision. The store gets the rows that the server had, is
+ * compacted as the server was, and keeps the leases that living keys use. It needs as much memory as a member with these keys.
+ */
+record ChangeReplayer(RestorePoint target) implements Restorer.Later {
+    /** For a lease that had ended before the backup could ask for its time to live. */
+    private static final long UNKNOWN_TTL_SECONDS = 60;
+
+    private static final long CACHE_BYTES = 1 << 20;
+    private static final int ROWS_PER_STEP = 10_000;
+
+    @Override
+    public long addTo(StoreBuilder store, long revision) throws IOException {
+        if (target.revision() == revision) return revision;
+        var ofSnapshot = leases(store.written());
+        long compacted = put(store, revision);
+        var used = new HashSet<Long>();
+        compact(store.written(), Math.min(compacted, target.revision()), used);
+        settleLeases(store, ofSnapshot, used);
+        return target.revision();
+    }
+
+    private static Set<Long> leases(Backend engine) {
+        var ids = new HashSet<Long>();
+        try (var rows = engine.scan(Bucket.LEASE, new byte[0], null)) {
+            while (rows.next()) ids.add(EtcdRecords.leaseId(rows.key()));
+        }
+        return ids;
+    }
+
+    /** Returns the revision up to which the server had compacted by then. */
+    private long put(StoreBuilder store, long from) throws IOException {
+        long compacted = 0;
+        try (var changes = target.series().changesBehind(from);
+                var progress = new ProgressBar("adding changes", 0)) {
+            while (changes.revisions().whole() < target.revision()) {
+                boolean more = changes.next((change, sub) -> {
+                    long revision = change.getKv().getModRevision();
+                    if (revision <= from || revision > target.revision()) return;
+                    RevisionRecords.tell(change, sub, (key, value) -> store.put(Bucket.KEY, key, value));
+                });
+                if (!more) throw CommandException.error("the backup ends before revision " + target.revision());
+                var message = changes.message();
+                if (message instanceof LeaseTimeToLiveResponse lease) {
+                    EtcdRecords.lease(lease.getID(), lease.getGrantedTTL(), store::put);
+                } else if (message instanceof WatchResponse answer && answer.getCanceled()) {
+                    compacted = Math.max(compacted, answer.getCompactRevision());
+                }
+                if (message != null) progress.add(message.getSerializedSize());
+            }
+        }
+        return compacted;
+    }
+
+    private static void compact(Backend engine, long revision, Set<Long> usedLeases) {
+        var buffer = new BufferedBackend(engine, DataDirBuilder.ENVIRONMENT.failpoints());
+        var store =
+                MvccStore.load(buffer, DataDirBuilder.ENVIRONMENT, (key, lease) -> usedLeases.add(lease), CACHE_BYTES);
+        if (revision > store.compactedRevision()) store.compact(revision);
+        flush(buffer);
+        for (var run = store.compactionRun(); run != null; run = store.compactionRun()) {
+            while (run.step(ROWS_PER_STEP)) {}
+            flush(buffer);
+        }
+        store.defragment(nanos -> {});
+    }
+
+    private static void flush(BufferedBackend buffer) {
+        var flush = buffer.beginFlush();
+        if (flush != null) flush.run();
+    }
+
+    /** Keeps a lease newer than the snapshot only if a key uses it: the backup does not know which leases have ended. */
+    private static void settleLeases(StoreBuilder store, Set<Long> ofSnapshot, Set<Long> used) {
+        var ended = new WriteBatch();
+        try (var rows = store.written().scan(Bucket.LEASE, new byte[0], null)) {
+            while (rows.next()) {
+                long id = EtcdRecords.leaseId(rows.key());
+                if (!used.remove(id) && !ofSnapshot.contains(id)) ended.delete(Bucket.LEASE, rows.key());
+            }
+        }
+        if (!ended.isEmpty()) store.written().write(ended, false);
+        for (long unknown : used) EtcdRecords.lease(unknown, UNKNOWN_TTL_SECONDS, store::put);
+    }
+}

@@ -1,0 +1,144 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.environment.SystemDisk;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalBatch;
+import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalOptions;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.SnapshotMetadata;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a data directory. It has a temporary name in the same parent directory until it is complete and durable. If this is
+ * closed before, nothing is left; the next attempt removes the files that a killed process has left.
+ */
+final class DataDirBuilder implements AutoCloseable {
+    static final Environment ENVIRONMENT = new Environment(
+            Clock.system(),
+            new SystemDisk(),
+            new SecureRandom(),
+            new Failpoints(),
+            MemoryBudgets.ofHeap(Runtime.getRuntime().maxMemory()));
+
+    private static final String ASIDE = ".part";
+
+    private final Path dataDir;
+    private final Path aside;
+    private final @Nullable Path walDir;
+    private boolean finished;
+
+    private DataDirBuilder(Path dataDir, @Nullable Path walDir) {
+        this.dataDir = dataDir.toAbsolutePath().normalize();
+        this.aside = beside(this.dataDir);
+        this.walDir = walDir == null ? null : walDir.toAbsolutePath().normalize();
+    }
+
+    private static Path beside(Path path) {
+        return path.resolveSibling(path.getFileName() + ASIDE);
+    }
+
+    /**
+     * Begins a new directory; fails if {@code dataDir} has files already.
+     *
+     * @param walDir the directory for the log; null if it belongs into the data directory
+     */
+    static DataDirBuilder begin(Path dataDir, @Nullable Path walDir) throws IOException {
+        var disk = ENVIRONMENT.disk();
+        if (disk.exists(dataDir)
+                && (!dataDir.toFile().isDirectory() || !disk.list(dataDir).isEmpty())) {
+            throw CommandException.error("data-dir \"" + dataDir + "\" not empty or could not be read");
+        }
+        if (walDir != null && disk.exists(walDir)) throw CommandException.error("wal-dir \"" + walDir + "\" exists");
+        var created = new DataDirBuilder(dataDir, walDir);
+        created.removeRests();
+        disk.createDirectories(created.snapDir());
+        return created;
+    }
+
+    /** The directory for the store. */
+    Path snapDir() {
+        return aside.resolve("member").resolve("snap");
+    }
+
+    /** Records the members for which the directory is restored. */
+    void markRestored(MarkerFile.Members members) {
+        MarkerFile.RESTORED.write(ENVIRONMENT, aside, members);
+    }
+
+    /**
+     * The entries of a log that the store has not applied.
+     *
+     * @param hardState its commit index may be lower than the applied index
+     */
+    record Log(WalMetadata owner, HardState hardState, List<Entry> entries) {
+        /** The entries of {@code log} behind the applied index. */
+        static Log behind(long appliedIndex, WalRecovery log) {
+            long from = appliedIndex - log.mark().index();
+            if (from < 0 || appliedIndex > log.lastIndex()) {
+                throw CommandException.error("the store ends at entry " + appliedIndex + " and the log goes from entry "
+                        + (log.mark().index() + 1) + " to " + log.lastIndex() + ": they do not belong together");
+            }
+            var rest = log.entries().subList((int) from, log.entries().size());
+            return new Log(log.metadata(), log.hardState(), rest);
+        }
+    }
+
+    /**
+     * Writes the log, makes everything durable, and gives the directory its final name.
+     *
+     * @param mark the last entry that the store has applied
+     * @param history null if none is written: the first start finds it out, or etcd uses the directory
+     */
+    void finish(SnapshotMetadata mark, Log log, @Nullable Incarnation history) throws IOException {
+        var disk = ENVIRONMENT.disk();
+        var newWal = walDir == null ? aside.resolve("member").resolve("wal") : beside(walDir);
+        var identity =
+                history == null ? null : DiskIdentity.of(ENVIRONMENT, newWal).begin(history, ENVIRONMENT, newWal);
+        try (var wal = Wal.create(ENVIRONMENT, newWal, log.owner(), WalOptions.DEFAULTS)) {
+            var before = log.hardState();
+            long term = Math.max(before.currentTerm(), mark.term());
+            wal.append(new WalBatch(List.of(), new HardState(term, before.votedFor(), mark.index()), mark, true));
+            long commit = Math.max(before.commitIndex(), mark.index());
+            if (!log.entries().isEmpty()) {
+                wal.append(new WalBatch(log.entries(), new HardState(term, before.votedFor(), commit), null, true));
+            }
+        }
+        if (identity != null) identity.withLog(log.owner().clusterId(), ENVIRONMENT, newWal);
+        disk.syncDirectory(snapDir());
+        disk.syncDirectory(aside.resolve("member"));
+        disk.syncDirectory(aside);
+        disk.rename(aside, dataDir);
+        disk.syncDirectory(dataDir.resolveSibling("."));
+        // If the process is killed between the two renames, no member starts with a store or log alone.
+        if (walDir != null) {
+            disk.rename(newWal, walDir);
+            disk.syncDirectory(walDir.resolveSibling("."));
+        }
+        finished = true;
+    }
+
+    private void removeRests() throws IOException {
+        ENVIRONMENT.disk().delete(aside);
+        if (walDir != null) ENVIRONMENT.disk().delete(beside(walDir));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!finished) removeRests();
+    }
+}

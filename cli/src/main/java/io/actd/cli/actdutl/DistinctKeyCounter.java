@@ -1,0 +1,54 @@
+package io.actd.cli.actdutl;
+
+/** Counts different keys by their 64-bit hashes, with some 16 bytes for each key. A billion keys are still counted exactly. */
+final class DistinctKeyCounter {
+    private long[] slots = new long[1 << 10];
+    private int size;
+
+    private static long hash(byte[] key) {
+        long hash = 0xcbf29ce484222325L;
+        for (byte b : key) hash = (hash ^ b) * 0x100000001b3L;
+        hash = (hash ^ hash >>> 33) * 0xff51afd7ed558ccdL;
+        hash ^= hash >>> 33;
+        return hash == 0 ? 1 : hash;
+    }
+
+    private int slot(long hash) {
+        int at = (int) hash & slots.length - 1;
+        while (slots[at] != 0 && slots[at] != hash) at = at + 1 & slots.length - 1;
+        return at;
+    }
+
+    void add(byte[] key) {
+        long hash = hash(key);
+        int at = slot(hash);
+        if (slots[at] != 0) return;
+        slots[at] = hash;
+        if (++size > slots.length / 2) grow();
+    }
+
+    private void grow() {
+        var before = slots;
+        slots = new long[before.length * 2];
+        for (long hash : before) {
+            if (hash != 0) slots[slot(hash)] = hash;
+        }
+    }
+
+    void remove(byte[] key) {
+        int at = slot(hash(key));
+        if (slots[at] == 0) return;
+        slots[at] = 0;
+        size--;
+        // The hashes right behind may belong into the freed slot or nearer to it: puts each in again.
+        for (int next = at + 1 & slots.length - 1; slots[next] != 0; next = next + 1 & slots.length - 1) {
+            long moved = slots[next];
+            slots[next] = 0;
+            slots[slot(moved)] = moved;
+        }
+    }
+
+    int size() {
+        return size;
+    }
+}

@@ -1,0 +1,44 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.MapCursor;
+import io.actd.persistence.backend.WriteBatch;
+import java.util.Arrays;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/** Stands below a write buffer that is only read, and never flushed. */
+final class EmptyBackend implements Backend, Backend.View {
+    @Override
+    public byte @Nullable [] get(Bucket bucket, byte[] key) {
+        return null;
+    }
+
+    @Override
+    public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
+        return new MapCursor<byte[]>(
+                new ConcurrentSkipListMap<>(Arrays::compareUnsigned), from, to, row -> row, () -> {});
+    }
+
+    @Override
+    public View view() {
+        return this;
+    }
+
+    @Override
+    public void write(WriteBatch batch, boolean sync) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return 0;
+    }
+
+    @Override
+    public void reclaim(Bucket bucket, byte[] from, byte[] to) {}
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,70 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.ProgressBar;
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.snapshot.BoltSnapshot;
+import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.raft.Entry;
+import io.actd.raft.SnapshotMetadata;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a member of etcd from the files of a stopped member of actd, in the same way as {@link Importer}.
+ *
+ * @param walDir null if it is within the data directory
+ */
+record Exporter(Path dataDir, @Nullable Path walDir) {
+    /** Returns the index of the last entry in the store. */
+    long into(Path target) throws IOException {
+        var member = new StoppedMember(dataDir, walDir);
+        try (var created = DataDirBuilder.begin(target, null)) {
+            var log = member.log();
+            try (var engine = member.open(log)) {
+                var mark = mark(engine);
+                var rest = DataDirBuilder.Log.behind(mark.index(), log);
+                for (var entry : rest.entries()) requireKnownToEtcd(entry);
+                write(engine, created.snapDir().resolve("db"));
+                created.finish(mark, rest, null);
+                return mark.index();
+            }
+        }
+    }
+
+    private static SnapshotMetadata mark(Backend engine) {
+        try (var view = engine.view()) {
+            return ConsistentIndexReader.of(view);
+        }
+    }
+
+    private void requireKnownToEtcd(Entry entry) {
+        if (entry.type() == Entry.Type.CONF_CHANGE
+                && ConfChanges.isReplacement(entry.payload().bytes())) {
+            throw CommandException.error(
+                    "entry " + entry.index() + " of the log replaces a member whose disk was lost, which etcd"
+                            + " does not know: start the member once more, and stop it when that is done");
+        }
+    }
+
+    private static void write(Backend engine, Path file) throws IOException {
+        try (var image = BoltSnapshot.of(engine);
+                var progress = new ProgressBar("exporting", image.sizeBytes());
+                var out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
+            // Leaves out the checksum at the end, which only snapshots have.
+            for (long left = image.sizeBytes(); left > 0; ) {
+                var part = image.next();
+                if (part == null) throw new IllegalStateException("the image ends early");
+                for (var bytes = ByteBuffer.wrap(part.bytes()); bytes.hasRemaining(); ) out.write(bytes);
+                left = part.remainingBytes();
+                progress.add(part.bytes().length);
+            }
+            out.force(true);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.persistence.wal.WalWriteException;
+import io.actd.raft.SnapshotMetadata;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a member of actd from the files of a member of etcd: all rows of its store, and the entries of its log that the store has
+ * not applied (spec FM-84). The files of etcd are neither locked nor changed.
+ *
+ * @param walDir null if it is within the data directory
+ */
+record Importer(Path dataDir, @Nullable Path walDir) {
+    /** Returns the index of the last entry in the store. */
+    long into(Path target) throws IOException {
+        var wal = walDir == null ? dataDir.resolve("member").resolve("wal") : walDir;
+        if (!Files.isDirectory(wal))
+            throw CommandException.error(wal + " is not there: " + dataDir + " is no data directory of etcd");
+        if (Files.isDirectory(dataDir.resolve("member/snap/db"))) {
+            throw CommandException.error(dataDir + " is a data directory of actd: expected one of etcd");
+        }
+        try (var created = DataDirBuilder.begin(target, null)) {
+            SnapshotMetadata mark;
+            try (var etcd = StoreFile.open(store(log(wal)));
+                    var store = new StoreBuilder(created.snapDir())) {
+                etcd.read("importing", store::put);
+                mark = store.finish();
+                if (!etcd.file().isUnchanged()) throw written();
+            }
+            // If etcd runs, its log may have grown since the first read. That does no harm.
+            var log = log(wal);
+            if (log.mark().index() > mark.index()) throw written();
+            created.finish(mark, DataDirBuilder.Log.behind(mark.index(), log), null);
+            return mark.index();
+        }
+    }
+
+    private CommandException written() {
+        return CommandException.error(
+                dataDir + " was written to meanwhile: stop etcd, or those who write to it, and try again");
+    }
+
+    private static WalRecovery log(Path directory) {
+        try {
+            return Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory);
+        } catch (CorruptWalException | WalWriteException e) {
+            throw CommandException.error(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Usually {@code db}. If etcd ended while it replaced its store by the leader's, the leader's (spec FM-46). */
+    private Path store(WalRecovery log) throws IOException {
+        var snap = dataDir.resolve("member").resolve("snap");
+        var own = snap.resolve("db");
+        var received = snap.resolve("%016x.snap.db".formatted(log.mark().index()));
+        return Files.exists(received) && appliedIndex(own) < log.mark().index() ? received : own;
+    }
+
+    private static long appliedIndex(Path db) throws IOException {
+        var index = new long[1];
+        try (var store = StoreFile.open(db)) {
+            store.file().read("meta", (key, value) -> {
+                if (ConsistentIndexReader.isIndex(Bucket.META, key))
+                    index[0] = ByteBuffer.wrap(value).getLong();
+            });
+        }
+        return index[0];
+    }
+}

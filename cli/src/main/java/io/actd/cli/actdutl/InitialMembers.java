@@ -1,0 +1,118 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.CommandException;
+import io.actd.persistence.backend.BufferedBackend;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.state.ConfChanges;
+import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.api.Member;
+import io.actd.protocol.api.ResponseHeader;
+import io.actd.raft.Entry;
+import io.actd.raft.Payload;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The members of a new cluster, as {@code --initial-cluster} names them. Every member computes the same ids (spec OP-38).
+ *
+ * @param self the id of the member with the name {@code --name}
+ * @param members ascending by id
+ */
+record InitialMembers(long self, long clusterId, List<Member> members) {
+    static final long TERM = 1;
+
+    static InitialMembers of(String name, String initialCluster, String token, String advertised) {
+        var urls = parsed(initialCluster);
+        var own = urls.get(name);
+        if (own == null) {
+            throw CommandException.error(
+                    "couldn't find local name \"" + name + "\" in the initial cluster configuration");
+        }
+        var seen = new HashSet<String>();
+        for (var each : urls.values()) {
+            for (var url : each) {
+                if (!seen.add(url))
+                    throw CommandException.error("initial cluster " + initialCluster + " has duplicate url");
+            }
+        }
+        var told =
+                List.of(advertised.split(",")).stream().map(InitialMembers::url).toList();
+        if (!new HashSet<>(told).equals(new HashSet<>(own))) {
+            throw CommandException.error("--initial-cluster has " + name + "=" + String.join("," + name + "=", own)
+                    + " but missing from --initial-advertise-peer-urls=" + String.join(",", told));
+        }
+        var members = new ArrayList<Member>();
+        urls.forEach((who, its) -> members.add(Member.newBuilder()
+                .setID(MemberIds.founding(its, token))
+                .setName(who)
+                .addAllPeerURLs(its)
+                .build()));
+        members.sort((a, b) -> Long.compareUnsigned(a.getID(), b.getID()));
+        return new InitialMembers(
+                MemberIds.founding(own, token),
+                MemberIds.cluster(members.stream().map(Member::getID).toList()),
+                members);
+    }
+
+    /** Reads {@code name=url,name=url}; a name with several URLs comes several times. */
+    private static Map<String, List<String>> parsed(String initialCluster) {
+        var urls = new TreeMap<String, List<String>>();
+        for (var pair : initialCluster.split(",")) {
+            int at = pair.indexOf('=');
+            if (at < 0) throw CommandException.error("--initial-cluster: \"" + pair + "\" is not NAME=URL");
+            urls.computeIfAbsent(pair.substring(0, at).strip(), name -> new ArrayList<>())
+                    .add(url(pair.substring(at + 1)));
+        }
+        urls.values().forEach(its -> its.sort(null));
+        return urls;
+    }
+
+    private static String url(String text) {
+        try {
+            var url = new URI(text.strip());
+            boolean known = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+            if (!known) throw CommandException.error("URL scheme must be http or https: " + text);
+            if (url.getHost() == null || url.getPort() < 0) {
+                throw CommandException.error("URL address does not have the form \"host:port\": " + text);
+            }
+            if (url.getPath() != null && !url.getPath().isEmpty()) {
+                throw CommandException.error("URL must not contain a path: " + text);
+            }
+            return url.toString();
+        } catch (URISyntaxException e) {
+            throw CommandException.error("--initial-cluster: " + e.getMessage());
+        }
+    }
+
+    /** These members, as a start compares them with its flags. */
+    MarkerFile.Members marker() {
+        var urls = new TreeMap<String, List<String>>();
+        members.forEach(member -> urls.put(member.getName(), member.getPeerURLsList()));
+        var own = members.stream().filter(member -> member.getID() == self).findFirst();
+        return new MarkerFile.Members(own.orElseThrow().getName(), urls);
+    }
+
+    /** A store that holds only these members, as if the log of the new cluster had added them. */
+    BufferedBackend store() {
+        var environment = DataDirBuilder.ENVIRONMENT;
+        var buffer = new BufferedBackend(new EmptyBackend(), environment.failpoints());
+        var state = StateMachine.open(
+                buffer,
+                environment,
+                new StateMachine.Options(self, clusterId, 0, 0),
+                revision -> ResponseHeader.getDefaultInstance());
+        long index = 0;
+        for (var member : members) {
+            var change = Payload.of(ConfChanges.bootstrap(member));
+            state.apply(new Entry(TERM, ++index, Entry.Type.CONF_CHANGE, change));
+        }
+        state.beginFlush(); // adds the row with the applied index
+        return buffer;
+    }
+}

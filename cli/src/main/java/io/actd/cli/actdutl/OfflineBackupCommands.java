@@ -1,0 +1,195 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.backup.BackupDirectory;
+import io.actd.cli.backup.BackupSeries;
+import io.actd.cli.backup.RestorePoint;
+import io.actd.cli.common.ByteSizes;
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.CommandRunner;
+import io.actd.cli.common.PointInTime;
+import io.actd.cli.common.Table;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Commands on the directory that {@code actdctl backup run} writes. Both tools have them. */
+@Command(
+        name = "backup",
+        description = "Looks at what \"actdctl backup run\" saved, and restores it.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            OfflineBackupCommands.Restore.class,
+            OfflineBackupCommands.Verify.class,
+            OfflineBackupCommands.Show.class
+        })
+public final class OfflineBackupCommands implements Runnable {
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Override
+    public void run() {
+        var line = Objects.requireNonNull(spec).commandLine();
+        line.usage(line.getOut());
+    }
+
+    /** A command on a backup. */
+    abstract static class OnBackup implements Runnable {
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @Parameters(paramLabel = "DIR", description = "the backup")
+        @Nullable
+        Path directory;
+
+        abstract void run(BackupDirectory backup) throws IOException;
+
+        @Override
+        public final void run() {
+            try {
+                run(new BackupDirectory(Objects.requireNonNull(directory)));
+            } catch (IOException e) {
+                throw CommandException.error(CommandRunner.reason(e));
+            }
+        }
+
+        final void print(String text) {
+            print(Objects.requireNonNull(spec).commandLine().getOut(), text);
+        }
+
+        final void complain(String text) {
+            print(Objects.requireNonNull(spec).commandLine().getErr(), text + "\n");
+        }
+
+        private static void print(PrintWriter to, String text) {
+            to.print(text);
+            to.flush();
+        }
+    }
+
+    /** {@code backup restore}. */
+    @Command(
+            name = "restore",
+            description = {
+                "Makes a data directory of actd with the store as it was at one moment.",
+                "",
+                "It begins a new cluster, as \"actdutl snapshot restore\" does."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  actdutl backup restore /backup --data-dir m1.etcd               # the last change that was saved",
+                "  actdutl backup restore /backup --data-dir m1.etcd --at 10:42"
+            })
+    public static final class Restore extends OnBackup {
+        @Option(names = "--at", paramLabel = "MOMENT", description = PointInTime.FORMS)
+        @Nullable
+        String at;
+
+        @Mixin
+        NewMemberOptions member = new NewMemberOptions();
+
+        @Override
+        void run(BackupDirectory backup) throws IOException {
+            var target = RestorePoint.of(backup, at == null ? null : PointInTime.parse(at));
+            complain(member.restore(target.snapshot().path(), true, new ChangeReplayer(target)));
+        }
+    }
+
+    /** {@code backup verify}. */
+    @Command(
+            name = "verify",
+            description = {
+                "Reads all of a backup, plays it, and compares the hashes with those that the server told.",
+                "",
+                "The backup may go on meanwhile."
+            })
+    public static final class Verify extends OnBackup {
+        @Override
+        void run(BackupDirectory backup) throws IOException {
+            print(new BackupVerifier(this::complain).check(backup) + "\n");
+        }
+    }
+
+    /** {@code backup list}. */
+    @Command(name = "list", description = "Shows which moments can be restored.")
+    public static final class Show extends OnBackup {
+        /**
+         * Moments that can be restored: every moment from the first to the last, or only that of a snapshot.
+         *
+         * @param bytes of its files
+         */
+        private record Span(Instant from, Instant to, long firstRevision, long lastRevision, long bytes) {
+            List<String> cells() {
+                boolean one = from.equals(to);
+                return List.of(
+                        PointInTime.text(from),
+                        PointInTime.text(to),
+                        Long.toString(firstRevision),
+                        Long.toString(lastRevision),
+                        ByteSizes.text(bytes),
+                        one ? "snapshot" : "every change");
+            }
+
+            String json() {
+                return "{\"from\":\"" + from + "\",\"to\":\"" + to + "\",\"firstRevision\":" + firstRevision
+                        + ",\"lastRevision\":" + lastRevision + ",\"bytes\":" + bytes + "}";
+            }
+        }
+
+        @Override
+        void run(BackupDirectory backup) throws IOException {
+            var spans = new ArrayList<Span>();
+            for (var series : backup.series()) add(series, spans);
+            var root = Objects.requireNonNull(spec).root();
+            String format = root.findOption("--write-out").getValue();
+            var table = new Table("from", "to", "first revision", "last revision", "size", "what");
+            spans.forEach(span -> table.row(span.cells().toArray(String[]::new)));
+            print(Actdutl.formatted(
+                    format,
+                    spans.stream().map(span -> String.join(", ", span.cells())).collect(Collectors.joining("\n")),
+                    spans.stream().map(Span::json).collect(Collectors.joining(",", "[", "]")),
+                    spans.stream().map(Span::json).collect(Collectors.joining("\n", "", "\n")),
+                    table.toString()));
+        }
+
+        private static void add(BackupSeries series, List<Span> spans) throws IOException {
+            for (var snapshot : series.snapshots()) {
+                long revision = snapshot.revision();
+                if (series.goesOnFrom(snapshot)) {
+                    spans.add(following(series, snapshot.time(), revision));
+                    return;
+                }
+                long bytes = Files.size(snapshot.path());
+                spans.add(new Span(snapshot.time(), snapshot.time(), revision, revision, bytes));
+            }
+        }
+
+        private static Span following(BackupSeries series, Instant from, long revision) throws IOException {
+            long bytes = 0;
+            for (var file : series.changes()) bytes += Files.size(file.path());
+            for (var snapshot : series.snapshots()) {
+                if (snapshot.revision() >= revision) bytes += Files.size(snapshot.path());
+            }
+            try (var last = Objects.requireNonNull(series.readLast())) {
+                var to = Instant.ofEpochMilli(Math.max(from.toEpochMilli() + 1, last.millis()));
+                return new Span(
+                        from, to, revision, Math.max(revision, last.revisions().whole()), bytes);
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.actd.cli.actdutl;
+
+import io.actd.cli.common.CommandException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "snapshot",
+        description = "Looks at snapshots and restores them.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {OfflineSnapshotCommands.Status.class, OfflineSnapshotCommands.Restore.class})
+final class OfflineSnapshotCommands implements Runnable {
+    @ParentCommand
+    @Nullable
+    Actdutl tool;
+
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Override
+    public void run() {
+        var line = Objects.requireNonNull(spec).commandLine();
+        line.usage(line.getOut());
+    }
+
+    static Path onlyFile(String command, List<Path> files) {
+        if (files.size() != 1) throw CommandException.badArguments(command + " requires exactly one argument");
+        return files.getFirst();
+    }
+
+    @Command(
+            name = "status",
+            description = "Says what a snapshot holds: hash, revision, keys, size and version of the store.",
+            footer = {"", "Example:", "  actdutl snapshot status backup.db -w table"})
+    static final class Status implements Runnable {
+        @ParentCommand
+        @Nullable
+        OfflineSnapshotCommands parent;
+
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @Parameters(paramLabel = "FILE", arity = "0..*", description = "a snapshot, or member/snap/db of etcd")
+        List<Path> files = List.of();
+
+        @Override
+        public void run() {
+            var file = onlyFile("snapshot status", files);
+            var format = Objects.requireNonNull(Objects.requireNonNull(parent).tool).writeOut;
+            var out = Objects.requireNonNull(spec).commandLine().getOut();
+            try {
+                out.print(SnapshotStatus.of(file).text(format));
+            } catch (IOException e) {
+                throw CommandException.error(io.actd.cli.common.CommandRunner.reason(e));
+            }
+            out.flush();
+        }
+    }
+
+    @Command(
+            name = "restore",
+            description = {
+                "Makes a data directory of actd from a snapshot of etcd 3.4 to 3.7 or of actd.",
+                "",
+                "It begins a new cluster with the keys, leases, users and alarms of the snapshot. Restore one member,"
+                        + " and start the others with empty directories and the same --initial-cluster; or restore each."
+            },
+            footer = {
+                "",
+                "Example:",
+                "  actdutl snapshot restore backup.db --data-dir m1.etcd --name m1 \\",
+                "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 \\",
+                "      --initial-advertise-peer-urls http://10.0.0.1:2380"
+            })
+    static final class Restore implements Runnable {
+        @Spec
+        @Nullable
+        CommandSpec spec;
+
+        @Parameters(paramLabel = "FILE", arity = "0..*", description = "the snapshot")
+        List<Path> files = List.of();
+
+        @Mixin
+        NewMemberOptions member = new NewMemberOptions();
+
+        @Option(
+                names = "--skip-hash-check",
+                description = "takes a file without checksum, e.g. a copied member/snap/db")
+        boolean skipHashCheck;
+
+        @Option(names = "--initial-memory-map-size", hidden = true, description = "for etcd only, has no effect")
+        long memoryMapBytes;
+
+        @Override
+        public void run() {
+            var file = onlyFile("snapshot restore", files);
+            try {
+                var err = Objects.requireNonNull(spec).commandLine().getErr();
+                err.println(member.restore(file, !skipHashCheck, Restorer.Later.NOTHING));
+                err.flush();
+            } catch (IOException e) {
+                throw CommandException.error(io.actd.cli.common.CommandRunner.reason(e));
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.mvcc.RevisionRecords;
+import io.actd.persistence.state.MemberIds;
+import io.actd.persistence.wal.WalMetadata;
+import io.actd.raft.HardState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a member of a new cluster from a snapshot. It keeps everything except the old members and the applied index of the old
+ * log (spec FM-82).
+ *
+ * @param check whether the snapshot must have a correct checksum
+ * @param bumpRevision the number to add to the revision
+ * @param later adds the changes after the snapshot
+ */
+record Restorer(Path file, boolean check, long bumpRevision, InitialMembers founders, Later later) {
+    /** Adds changes to a store that was filled from a snapshot. */
+    @FunctionalInterface
+    interface Later {
+        Later NOTHING = (store, revision) -> revision;
+
+        /** Returns the new revision. */
+        long addTo(StoreBuilder store, long revision) throws IOException;
+    }
+
+    private static final Set<Bucket> OF_OLD_CLUSTER = Set.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED);
+    private static final Set<String> OF_OLD_LOG = Set.of("consistent_index", "term", "confState");
+
+    /** Returns the revision of the new store. */
+    long into(Path dataDir, @Nullable Path walDir) throws IOException {
+        try (var target = DataDirBuilder.begin(dataDir, walDir);
+                var checker = Executors.newSingleThreadExecutor()) {
+            // Both take long, so the checksum is computed while the rows are copied.
+            var checked = checker.submit(() -> StoreFile.checked(file, check));
+            try {
+                return into(target, checked);
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                // If the checksum is wrong as well, it is the cause: this throws that failure instead.
+                result(checked);
+                throw e;
+            }
+        }
+    }
+
+    private long into(DataDirBuilder target, Future<byte[]> checked) throws IOException {
+        var revision = new long[] {1};
+        try (var snapshot = StoreFile.open(file);
+                var store = new StoreBuilder(target.snapDir())) {
+            snapshot.read("restoring", (bucket, key, value) -> {
+                revision[0] = Math.max(revision[0], revision(bucket, key, value));
+                if (!isOld(bucket, key)) store.put(bucket, key, value);
+            });
+            revision[0] = later.addTo(store, revision[0]);
+            if (bumpRevision > 0) {
+                revision[0] += bumpRevision;
+                RevisionRecords.raise(revision[0], store::put);
+            }
+            addFounders(store);
+            var mark = store.finish();
+            var owner = new WalMetadata(founders.self(), founders.clusterId());
+            var log = new DataDirBuilder.Log(owner, new HardState(InitialMembers.TERM, 0, mark.index()), List.of());
+            store.close();
+            target.markRestored(founders.marker());
+            target.finish(mark, log, history(result(checked), revision[0]));
+        }
+        return revision[0];
+    }
+
+    private static byte[] result(Future<byte[]> checked) throws IOException {
+        try {
+            return checked.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failed) throw failed;
+            if (e.getCause() instanceof RuntimeException failed) throw failed;
+            throw new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+        }
+    }
+
+    /** The revision that the store has at least reached, according to this row; 0 or less if the row has none. */
+    static long revision(Bucket bucket, byte[] key, byte[] value) {
+        if (bucket == Bucket.KEY) return RevisionRecords.main(key);
+        return bucket == Bucket.META ? RevisionRecords.compacted(key, value) : 0;
+    }
+
+    private static boolean isOld(Bucket bucket, byte[] key) {
+        return OF_OLD_CLUSTER.contains(bucket)
+                || (bucket == Bucket.META && OF_OLD_LOG.contains(new String(key, StandardCharsets.US_ASCII)));
+    }
+
+    private void addFounders(StoreBuilder store) {
+        var founded = founders.store();
+        for (var bucket : List.of(Bucket.MEMBERS, Bucket.META)) {
+            try (var rows = founded.scan(bucket, new byte[0], null)) {
+                while (rows.next()) store.put(bucket, rows.key(), rows.value());
+            }
+        }
+    }
+
+    /** A history of its own for each snapshot and revision: members with different histories refuse each other's messages. */
+    private Incarnation history(byte[] sha256, long revision) {
+        long snapshot = ByteBuffer.wrap(sha256).getLong();
+        return new Incarnation(
+                MemberIds.cluster(List.of(founders.clusterId(), snapshot, revision)),
+                System.currentTimeMillis(),
+                Map.of());
+    }
+}

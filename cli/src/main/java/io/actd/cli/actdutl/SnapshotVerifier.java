@@ -1,0 +1,25 @@
+package io.actd.cli.actdutl;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Checks snapshots by reading them to their end. */
+public final class SnapshotVerifier {
+    private SnapshotVerifier() {}
+
+    /**
+     * Checks the checksum and every page, and returns the revision of the store.
+     *
+     * @throws IOException or {@link io.actd.cli.common.CommandException} if the snapshot is damaged
+     */
+    public static long revision(Path snapshot) throws IOException {
+        StoreFile.checked(snapshot, true);
+        var revision = new long[] {1};
+        try (var store = StoreFile.open(snapshot)) {
+            store.read(
+                    "checking",
+                    (bucket, key, value) -> revision[0] = Math.max(revision[0], Restorer.revision(bucket, key, value)));
+        }
+        return revision[0];
+    }
+}

@@ -1,0 +1,62 @@
+package io.actd.cli.actdutl;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.backend.Bucket;
+import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.state.ConsistentIndexReader;
+import io.actd.raft.SnapshotMetadata;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * A new store of actd that is filled row by row. The rows with the applied index are written last, and synced together with all
+ * rows before them.
+ */
+final class StoreBuilder implements AutoCloseable {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Backend engine;
+    private final WriteBatch completion = new WriteBatch();
+    private WriteBatch batch = new WriteBatch();
+    private long batchBytes;
+
+    /** @param snapDir an existing directory */
+    StoreBuilder(Path snapDir) throws IOException {
+        var directory = snapDir.resolve("db");
+        DataDirBuilder.ENVIRONMENT.disk().createDirectories(directory);
+        this.engine = BackendFactory.FILLED_ALONE.open(directory, DataDirBuilder.ENVIRONMENT);
+    }
+
+    void put(Bucket bucket, byte[] key, byte[] value) {
+        if (ConsistentIndexReader.isIndex(bucket, key)) {
+            completion.put(bucket, key, value);
+            return;
+        }
+        batch.put(bucket, key, value);
+        batchBytes += key.length + value.length;
+        if (batchBytes >= BATCH_BYTES) written();
+    }
+
+    /** The store with all rows that were put so far, for reading and changing. */
+    Backend written() {
+        if (!batch.isEmpty()) engine.write(batch, false);
+        batch = new WriteBatch();
+        batchBytes = 0;
+        return engine;
+    }
+
+    /** Makes the store durable, and returns the last entry that it has applied. */
+    SnapshotMetadata finish() {
+        var store = written();
+        store.write(completion, true);
+        try (var view = store.view()) {
+            return ConsistentIndexReader.of(view);
+        }
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.actd.cli.backup;
+
+import io.actd.cli.common.CommandException;
+import io.actd.cli.common.PointInTime;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A moment that a backup can restore.
+ *
+ * @param snapshot to restore first
+ * @param revision up to which changes are added to the snapshot
+ */
+public record RestorePoint(BackupSeries series, SavedSnapshot snapshot, long revision) {
+    /** @param moment null for the last moment that was saved */
+    public static RestorePoint of(BackupDirectory backup, @Nullable PointInTime moment) throws IOException {
+        var all = backup.series();
+        var found =
+                switch (moment) {
+                    case null -> last(all);
+                    case PointInTime.Revision wanted -> at(all, wanted.revision());
+                    case PointInTime.Time wanted -> {
+                        var series = seriesAt(backup, all, wanted.time());
+                        yield within(series, revisionAt(series, wanted.time()));
+                    }
+                };
+        if (found != null) return found;
+        throw CommandException.error(
+                moment == null
+                        ? backup.path() + " has no snapshot yet"
+                        : "that moment can not be brought back: \"backup list " + backup.path() + "\" shows which can");
+    }
+
+    private static @Nullable RestorePoint last(List<BackupSeries> all) throws IOException {
+        for (var series : all.reversed()) {
+            if (series.snapshots().isEmpty()) continue;
+            var snapshot = series.snapshots().getLast();
+            return new RestorePoint(series, snapshot, Math.max(snapshot.revision(), end(series)));
+        }
+        return null;
+    }
+
+    private static long end(BackupSeries series) throws IOException {
+        try (var reader = series.readLast()) {
+            return reader == null ? 0 : reader.revisions().whole();
+        }
+    }
+
+    /** If several series have the revision, the latest series counts. */
+    private static @Nullable RestorePoint at(List<BackupSeries> all, long revision) throws IOException {
+        for (var series : all.reversed()) {
+            var found = within(series, revision);
+            if (found != null) return found;
+        }
+        return null;
+    }
+
+    private static @Nullable RestorePoint within(BackupSeries series, long revision) throws IOException {
+        var snapshot = series.snapshotBefore(revision);
+        if (snapshot == null) return null;
+        boolean there = snapshot.revision() == revision || (series.goesOnFrom(snapshot) && revision <= end(series));
+        return there ? new RestorePoint(series, snapshot, revision) : null;
+    }
+
+    private static BackupSeries seriesAt(BackupDirectory backup, List<BackupSeries> all, Instant time) {
+        return all.stream()
+                .filter(series -> !series.begun().isAfter(time))
+                .reduce((a, b) -> b)
+                .orElseThrow(() -> CommandException.error(backup.path() + " begins after " + PointInTime.text(time)));
+    }
+
+    /** The revision that the store had at that time, according to the backup. */
+    public static long revisionAt(BackupDirectory backup, Instant time) throws IOException {
+        return revisionAt(seriesAt(backup, backup.series(), time), time);
+    }
+
+    private static long revisionAt(BackupSeries series, Instant time) throws IOException {
+        var files = series.changes().stream()
+                .filter(file -> !file.time().isAfter(time))
+                .toList();
+        if (files.isEmpty()) {
+            throw CommandException.error("changes of " + PointInTime.text(time)
+                    + " are not kept any more; the snapshots of " + series.directory() + " are");
+        }
+        long revision = files.getLast().firstRevision() - 1;
+        long lastMillis = 0;
+        try (var reader = new SeriesReader(files.getLast())) {
+            while (reader.next((event, sub) -> {})) {
+                if (reader.millis() > time.toEpochMilli()) return revision;
+                revision = reader.revisions().whole();
+                lastMillis = reader.millis();
+            }
+        }
+        if (files.size() < series.changes().size()) return revision;
+        throw CommandException.error("the backup knows nothing of " + PointInTime.text(time) + ": at "
+                + PointInTime.text(Instant.ofEpochMilli(lastMillis)) + ", with revision " + revision + ", it "
+                + "ended or was interrupted");
+    }
+}

@@ -1,0 +1,87 @@
+package io.actd.cli.backup;
+
+import io.actd.cli.common.CommandException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.IsoFields;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * The rule for what a backup keeps: every change of the last hours, and the last snapshot of each of some days and weeks.
+ *
+ * @param hours for which every moment can be restored
+ * @param days number of days with snapshots; the last snapshot of each is kept
+ * @param weeks number of weeks with snapshots; the last snapshot of each is kept
+ */
+public record RetentionPolicy(int hours, int days, int weeks) {
+    private static final Pattern RULE = Pattern.compile("([0-9]{1,6})([hdw])");
+
+    /** Reads e.g. {@code 24h,7d,4w}. */
+    public static RetentionPolicy parse(String text) {
+        int[] counts = new int[3];
+        for (var part : text.split(",")) {
+            var rule = RULE.matcher(part.strip());
+            if (!rule.matches()) throw CommandException.badArguments("--keep " + text + ": use e.g. 24h,7d,4w");
+            counts["hdw".indexOf(rule.group(2))] = Integer.parseInt(rule.group(1));
+        }
+        return new RetentionPolicy(counts[0], counts[1], counts[2]);
+    }
+
+    /** The files that may be deleted. The last snapshot and the changes since then are always kept. */
+    public List<Path> unneeded(List<BackupSeries> all, Instant now) {
+        var from = now.minus(Duration.ofHours(hours));
+        var needed = new HashSet<Path>();
+        for (int i = 0; i < all.size(); i++) {
+            boolean isLast = i == all.size() - 1;
+            // A series ended before the next series began.
+            if (isLast || all.get(i + 1).begun().isAfter(from)) keepSince(all.get(i), from, needed);
+        }
+        var snapshots =
+                all.stream().flatMap(series -> series.snapshots().stream()).toList();
+        if (!snapshots.isEmpty()) needed.add(snapshots.getLast().path());
+        keepLastOfEach(snapshots, days, day -> day, needed);
+        keepLastOfEach(
+                snapshots,
+                weeks,
+                day -> List.of(day.get(IsoFields.WEEK_BASED_YEAR), day.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR)),
+                needed);
+        var unneeded = new ArrayList<Path>();
+        for (var series : all) {
+            series.changes().forEach(file -> unneeded.add(file.path()));
+            series.snapshots().forEach(file -> unneeded.add(file.path()));
+        }
+        unneeded.removeAll(needed);
+        return unneeded;
+    }
+
+    /** The last snapshot before that time, later ones, and all changes since then. */
+    private static void keepSince(BackupSeries series, Instant from, Set<Path> needed) {
+        var snapshots = series.snapshots();
+        int first = 0;
+        while (first + 1 < snapshots.size() && !snapshots.get(first + 1).time().isAfter(from)) first++;
+        snapshots.stream().skip(first).forEach(snapshot -> needed.add(snapshot.path()));
+        long revision = snapshots.isEmpty() ? 0 : snapshots.get(first).revision();
+        var changes = series.changes();
+        for (int i = 0; i < changes.size(); i++) {
+            boolean isOld = i + 1 < changes.size() && changes.get(i + 1).firstRevision() <= revision + 1;
+            if (!isOld) needed.add(changes.get(i).path());
+        }
+    }
+
+    private static void keepLastOfEach(
+            List<SavedSnapshot> snapshots, int count, Function<LocalDate, Object> period, Set<Path> needed) {
+        var seen = new HashSet<>();
+        for (var snapshot : snapshots.reversed()) {
+            var day = snapshot.time().atZone(ZoneOffset.UTC).toLocalDate();
+            if (seen.size() < count && seen.add(period.apply(day))) needed.add(snapshot.path());
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.actd.cli.common;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Runs a command with the exit status and error texts of etcd's tools, which scripts expect. */
+public final class CommandRunner {
+    private CommandRunner() {}
+
+    /** Runs a command, and returns its exit status. */
+    public static int run(Object command, String... args) {
+        return run(new CommandLine(command), args);
+    }
+
+    /** Runs a command whose output {@code line} may redirect, and returns its exit status. */
+    public static int run(CommandLine line, String... args) {
+        line.setUsageHelpWidth(110);
+        line.setExpandAtFiles(false);
+        line.setPosixClusteredShortOptionsAllowed(false);
+        line.setParameterExceptionHandler(CommandRunner::onBadLine);
+        line.setExecutionExceptionHandler((failure, failed, parsed) -> onFailure(failure, failed.getErr()));
+        return line.execute(apart(args));
+    }
+
+    /** Makes {@code -wjson} the same as {@code -w json}. */
+    private static String[] apart(String[] args) {
+        var words = args.clone();
+        for (int i = 0; i < words.length && !words[i].equals("--"); i++) {
+            if (words[i].startsWith("-w") && words[i].length() > 2 && words[i].charAt(2) != '=') {
+                words[i] = "-w=" + words[i].substring(2);
+            }
+        }
+        return words;
+    }
+
+    private static int onBadLine(ParameterException failure, String[] args) {
+        var command = failure.getCommandLine();
+        var err = command.getErr();
+        var name = command.getCommandSpec().qualifiedName();
+        err.println("Error: " + text(failure, name));
+        err.println("Run '" + name + " --help' for usage.");
+        err.flush();
+        return CommandException.ERROR;
+    }
+
+    private static @Nullable String text(ParameterException failure, String name) {
+        if (failure instanceof UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            var first = unmatched.getUnmatched().getFirst();
+            return first.startsWith("-")
+                    ? "unknown flag: " + first.replaceFirst("=.*", "")
+                    : "unknown command \"" + first + "\" for \"" + name + "\"";
+        }
+        if (failure instanceof MissingParameterException missing
+                && !missing.getMissing().isEmpty()
+                && missing.getMissing().getFirst() instanceof OptionSpec flag) {
+            return "flag needs an argument: " + name(flag);
+        }
+        if (failure.getArgSpec() instanceof OptionSpec flag && failure.getValue() != null && isNumber(flag)) {
+            return "invalid argument \"" + failure.getValue() + "\" for \"" + name(flag)
+                    + "\" flag: strconv.ParseInt: parsing \"" + failure.getValue() + "\": invalid syntax";
+        }
+        return failure.getMessage();
+    }
+
+    /** The first long name, which the help uses. */
+    private static String name(OptionSpec flag) {
+        return Arrays.stream(flag.names())
+                .filter(name -> name.startsWith("--"))
+                .findFirst()
+                .orElse(flag.longestName());
+    }
+
+    private static boolean isNumber(OptionSpec flag) {
+        return flag.type() == long.class || flag.type() == int.class;
+    }
+
+    private static int onFailure(Exception failure, PrintWriter err) {
+        err.println("Error: " + reason(failure));
+        err.flush();
+        return failure instanceof CommandException known ? known.exitCode() : CommandException.ERROR;
+    }
+
+    /** Describes a failure for the user of the command. */
+    public static String reason(Throwable failure) {
+        return switch (failure) {
+            case UncheckedIOException wrapped when wrapped.getCause() != null -> withCause(wrapped, wrapped.getCause());
+            case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            case FileAlreadyExistsException there -> there.getFile() + ": exists";
+            case FileSystemException known when known.getReason() != null -> known.getFile() + ": " + known.getReason();
+            case IOException known when known.getMessage() != null -> known.getMessage();
+            case CommandException known when known.getMessage() != null -> known.getMessage();
+            case IllegalStateException known when known.getMessage() != null -> known.getMessage();
+            default -> failure.toString();
+        };
+    }
+
+    private static String withCause(UncheckedIOException wrapped, IOException cause) {
+        var text = wrapped.getMessage();
+        var reason = reason(cause);
+        return text == null || text.equals(cause.toString()) || text.contains(reason) ? reason : text + ": " + reason;
+    }
+}

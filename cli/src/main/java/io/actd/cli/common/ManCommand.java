@@ -1,0 +1,90 @@
+package io.actd.cli.common;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code man}: all commands and flags of the tool as a page for {@code man(1)}. */
+@Command(name = "man", hidden = true, description = "Prints the manual page.")
+public final class ManCommand implements Runnable {
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
+    @Override
+    public void run() {
+        var own = Objects.requireNonNull(spec);
+        var root = own.root();
+        var page = new StringBuilder();
+        var usage = root.usageMessage().description();
+        page.append(".TH ").append(root.name().toUpperCase(Locale.ROOT)).append(" 1\n.SH NAME\n");
+        page.append(text(root.name() + " - " + usage[0])).append(".SH SYNOPSIS\n.B ");
+        page.append(text(root.name() + " COMMAND [FLAGS] [ARGUMENTS]"));
+        if (usage.length > 1)
+            paragraphs(page.append(".SH DESCRIPTION\n"), List.of(usage).subList(1, usage.length));
+        options(page.append(".SH FLAGS OF ALL COMMANDS\n"), root);
+        page.append(".SH COMMANDS\n");
+        commands(page, root, "");
+        var out = own.commandLine().getOut();
+        out.print(page);
+        out.flush();
+    }
+
+    private static void commands(StringBuilder page, CommandSpec parent, String path) {
+        parent.subcommands().forEach((name, line) -> {
+            var command = line.getCommandSpec();
+            if (command.usageMessage().hidden()) return;
+            page.append(".SS ").append(text(path + name));
+            paragraphs(page, List.of(command.usageMessage().description()));
+            options(page, command);
+            var footer = command.usageMessage().footer();
+            if (footer.length > 0) {
+                page.append(".PP\n.nf\n");
+                for (var each : footer) page.append(text(each));
+                page.append(".fi\n");
+            }
+            commands(page, command, path + name + " ");
+        });
+    }
+
+    private static void options(StringBuilder page, CommandSpec command) {
+        for (var parameter : command.positionalParameters()) {
+            if (!parameter.hidden()) described(page, parameter);
+        }
+        for (var option : command.options()) {
+            boolean known = option.inherited() || option.description().length == 0 || option.description()[0].isEmpty();
+            if (!known) described(page, option);
+        }
+    }
+
+    private static void described(StringBuilder page, PositionalParamSpec parameter) {
+        described(page, parameter.paramLabel(), parameter.description(), "");
+    }
+
+    private static void described(StringBuilder page, OptionSpec option) {
+        var names = String.join(", ", option.names());
+        var value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+        described(page, names + value, option.description(), String.valueOf(option.defaultValueString()));
+    }
+
+    private static void described(StringBuilder page, String name, String[] description, String byDefault) {
+        page.append(".TP\n.B ").append(text(name));
+        for (var each : description) page.append(text(each.replace("${DEFAULT-VALUE}", byDefault)));
+    }
+
+    private static void paragraphs(StringBuilder page, List<String> paragraphs) {
+        for (var each : paragraphs) page.append(each.isEmpty() ? ".PP\n" : text(each));
+    }
+
+    /** A line of plain text: escapes all characters that have a meaning in {@code man} pages. */
+    private static String text(String line) {
+        var escaped = line.replace("\\", "\\e").replace("-", "\\-");
+        return (escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" : "") + escaped + "\n";
+    }
+}

@@ -1,0 +1,191 @@
+package io.actd.cli.rpc;
+
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** The servers of a tool: it uses the first that it can reach. For one thread; its streams may have others. */
+public final class RpcClient implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 100;
+
+    /**
+     * Addresses, time-outs and login.
+     *
+     * @param endpoints with a scheme
+     * @param callTimeout of calls with one answer; zero: none
+     * @param user empty for no login
+     * @param token used instead of a login; empty for none
+     */
+    public record Settings(
+            List<URI> endpoints,
+            TlsOptions trust,
+            Duration dialTimeout,
+            Duration callTimeout,
+            String user,
+            String password,
+            String token) {
+        /** The same settings for one server. */
+        public Settings at(URI endpoint) {
+            return new Settings(List.of(endpoint), trust, dialTimeout, callTimeout, user, password, token);
+        }
+
+        /** The same settings, with the first endpoint moved to the end. */
+        public Settings rotated() {
+            var others = new ArrayList<>(endpoints);
+            Collections.rotate(others, -1);
+            return new Settings(others, trust, dialTimeout, callTimeout, user, password, token);
+        }
+
+        /** The same settings with another time-out for calls. */
+        public Settings within(Duration timeout) {
+            return new Settings(endpoints, trust, dialTimeout, timeout, user, password, token);
+        }
+    }
+
+    private final Settings settings;
+    private @Nullable ManagedChannel channel;
+    private @Nullable String token;
+
+    public RpcClient(Settings settings) {
+        this.settings = settings;
+        this.token = settings.token.isEmpty() ? null : settings.token;
+    }
+
+    public Settings settings() {
+        return settings;
+    }
+
+    /** Calls a unary method, and waits for its response. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return call(method, request, settings.callTimeout);
+    }
+
+    /** Calls a method with another time-out; zero: none. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        try (var stream = open(method, timeout)) {
+            stream.send(request, true);
+            long nanos = timeout.isZero() ? Long.MAX_VALUE : timeout.toNanos();
+            var answer = stream.next(nanos);
+            if (answer == null) throw new RpcException(RpcException.UNKNOWN, "no answer");
+            stream.next(nanos);
+            return answer;
+        }
+    }
+
+    /** Sends all requests at once, and returns the answers in the order of the requests. */
+    public <Q, R> List<R> callAll(MethodDescriptor<Q, R> method, List<Q> requests) {
+        var streams = new ArrayList<RpcStream<Q, R>>();
+        var all = new ArrayList<R>();
+        try {
+            for (var request : requests) {
+                var stream = open(method, settings.callTimeout);
+                streams.add(stream);
+                stream.send(request, true);
+            }
+            for (var stream : streams) {
+                var answer = stream.next(settings.callTimeout.toNanos());
+                if (answer != null) all.add(answer);
+            }
+            return all;
+        } finally {
+            streams.forEach(RpcStream::close);
+        }
+    }
+
+    /**
+     * Begins a call with many answers or requests; {@link #close} ends it.
+     *
+     * @param headers names and values
+     */
+    public <Q, R> RpcStream<Q, R> stream(MethodDescriptor<Q, R> method, String... headers) {
+        return open(method, Duration.ZERO, headers);
+    }
+
+    private <Q, R> RpcStream<Q, R> open(MethodDescriptor<Q, R> method, Duration timeout, String... more) {
+        var connected = connected();
+        var headers = new Metadata();
+        if (token != null) headers.put(key("token"), token);
+        for (int i = 0; i < more.length; i += 2) headers.put(key(more[i]), more[i + 1]);
+        return new RpcStream<>(connected, method, timeout, headers);
+    }
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    private ManagedChannel connected() {
+        var known = channel;
+        if (known != null) return known;
+        try {
+            known = connect();
+        } catch (InterruptedException e) {
+            throw new RpcException(RpcException.CANCELLED, "interrupted");
+        }
+        channel = known;
+        if (token == null && !settings.user.isEmpty()) login();
+        return known;
+    }
+
+    /** Logs in. Like etcdctl, it ignores that a server has no authentication (spec CT-3). */
+    private void login() {
+        var who = AuthenticateRequest.newBuilder().setName(settings.user).setPassword(settings.password);
+        try {
+            token = call(AuthGrpc.getAuthenticateMethod(), who.build()).getToken();
+        } catch (RpcException e) {
+            if (!e.text().equals("etcdserver: authentication is not enabled")) throw new LoginFailed(e.text());
+        }
+    }
+
+    /** The user name or the password is wrong. */
+    public static final class LoginFailed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        LoginFailed(String text) {
+            super(text, null, false, false);
+        }
+    }
+
+    /**
+     * Connects to the first endpoint that answers; tries all of them again until the dial time-out, unless each one
+     * failed for a reason that stays, such as its certificate. Each attempt may take the whole time-out, so that a silent
+     * endpoint does not use up the time of the next.
+     */
+    private ManagedChannel connect() throws InterruptedException {
+        long deadline = System.nanoTime() + settings.dialTimeout.toNanos();
+        while (true) {
+            String why = "";
+            boolean mayPass = false;
+            for (var endpoint : settings.endpoints) {
+                try {
+                    // As with etcdctl, a slow server has the time of a call if there is no other one to try.
+                    var extra = endpoint.equals(settings.endpoints.getLast()) ? settings.callTimeout : Duration.ZERO;
+                    return Channels.connect(
+                            endpoint,
+                            settings.trust,
+                            settings.dialTimeout.plus(extra).toNanos());
+                } catch (IOException e) {
+                    why = "cannot reach " + endpoint + ": " + e.getMessage();
+                    mayPass |= !(e.getCause() instanceof SSLException);
+                }
+            }
+            if (!mayPass || System.nanoTime() + PAUSE_MILLIS * 1_000_000 - deadline > 0)
+                throw new RpcException(RpcException.UNAVAILABLE, why);
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (channel != null) channel.shutdownNow();
+    }
+}

@@ -1,0 +1,68 @@
+package io.actd.cli.rpc;
+
+import io.actd.cli.common.CommandException;
+import io.actd.client.Pem;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The authorities that a client trusts, and its own certificate; files in PEM format.
+ *
+ * @param authorities null for those of the JDK
+ * @param certificate null for none; needs {@code key}
+ * @param anybody whether every server is trusted, without checks
+ */
+public record TlsOptions(
+        @Nullable Path authorities,
+        @Nullable Path certificate,
+        @Nullable Path key,
+        boolean anybody) {
+    SslContext context() throws IOException {
+        var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+        try {
+            if (anybody) builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            else if (authorities != null) builder.trustManager(Pem.certificates(authorities));
+            if (certificate != null && key != null) {
+                var chain = Pem.certificates(certificate);
+                var own = Pem.key(key);
+                if (!belongTogether(own, chain.getFirst().getPublicKey())) {
+                    throw CommandException.badArguments("tls: private key does not match public key: " + key
+                            + " does not belong to " + certificate);
+                }
+                builder.keyManager(own, chain);
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException("certificates can not be used: " + e.getMessage(), e);
+        }
+        return builder.build();
+    }
+
+    /** Whether the public key accepts a signature of the private key. */
+    private static boolean belongTogether(PrivateKey own, PublicKey known) {
+        var algorithm =
+                switch (known.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> known.getAlgorithm(); // EdDSA
+                };
+        try {
+            var signer = Signature.getInstance(algorithm);
+            signer.initSign(own);
+            var verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(known);
+            return verifier.verify(signer.sign());
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+}

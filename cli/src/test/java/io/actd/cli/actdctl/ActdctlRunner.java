@@ -1,0 +1,36 @@
+package io.actd.cli.actdctl;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/** Runs {@code actdctl} within the test. */
+record ActdctlRunner(String endpoint) {
+    /** The output and the exit status of a command. */
+    record Result(int exitCode, String out, String err) {}
+
+    Result run(String... words) {
+        return runWith("", words);
+    }
+
+    /** Runs a command with {@code input} on standard input. */
+    synchronized Result runWith(String input, String... words) {
+        var in = System.in;
+        var err = System.err;
+        var complaints = new ByteArrayOutputStream();
+        var tool = new Actdctl();
+        var out = new ByteArrayOutputStream();
+        tool.out = out;
+        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        System.setErr(new PrintStream(complaints, true, StandardCharsets.UTF_8));
+        try {
+            int code = tool.execute(Map.of("ETCDCTL_ENDPOINTS", endpoint), words);
+            return new Result(code, out.toString(StandardCharsets.UTF_8), complaints.toString(StandardCharsets.UTF_8));
+        } finally {
+            System.setIn(in);
+            System.setErr(err);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.actd.cli.actdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class PrefixStatsTest {
+    private final PrefixStats prefixes = new PrefixStats(0, 2);
+
+    private static KeyValue pair(String key, String value) {
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
+    }
+
+    private String counts() {
+        return prefixes.sorted().stream()
+                .map(count -> count.prefix.toStringUtf8() + " " + count.keys + " " + count.bytes + " " + count.writes
+                        + " " + count.writtenBytes)
+                .collect(Collectors.joining("; "));
+    }
+
+    @Test
+    void changes_areCountedWithWhatWasBefore() {
+        prefixes.add(pair("/registry/pods/default/a", "1"));
+        prefixes.add(pair("plain", "22"));
+        assertEquals("/registry/pods/ 1 25 0 0;  1 7 0 0", counts());
+        prefixes.add(Event.newBuilder()
+                .setKv(pair("/registry/pods/default/a", "333"))
+                .setPrevKv(pair("/registry/pods/default/a", "1"))
+                .build());
+        prefixes.add(Event.newBuilder().setKv(pair("x/y", "")).build());
+        prefixes.add(Event.newBuilder()
+                .setType(Event.EventType.DELETE)
+                .setKv(pair("plain", ""))
+                .setPrevKv(pair("plain", "22"))
+                .build());
+        assertEquals("/registry/pods/ 1 27 1 27; x/ 1 3 1 3;  0 0 1 0", counts());
+        prefixes.forgetWrites();
+        assertEquals("/registry/pods/ 1 27 0 0; x/ 1 3 0 0;  0 0 0 0", counts());
+    }
+}

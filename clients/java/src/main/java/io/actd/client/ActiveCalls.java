@@ -1,0 +1,113 @@
+package io.actd.client;
+
+import io.actd.client.Call.Effect;
+import io.actd.client.Settings.Login;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.AuthenticateResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** All running calls. One timer checks their deadlines; it runs only while there are calls. */
+final class ActiveCalls {
+    private static final long SWEEP_MILLIS = 10;
+    private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
+
+    private final Settings settings;
+    private final Endpoints endpoints;
+    private final ScheduledExecutorService timer;
+    private final AuthToken tokens;
+    private final Set<Call<?, ?, ?>> running = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean sweeping = new AtomicBoolean();
+    private volatile boolean closed;
+
+    ActiveCalls(Settings settings, Endpoints endpoints, ScheduledExecutorService timer) {
+        this.settings = settings;
+        this.endpoints = endpoints;
+        this.timer = timer;
+        this.tokens = new AuthToken(settings.login(), this::login);
+    }
+
+    Settings settings() {
+        return settings;
+    }
+
+    Endpoints endpoints() {
+        return endpoints;
+    }
+
+    AuthToken tokens() {
+        return tokens;
+    }
+
+    <Q, A, R> Call<Q, A, R> call(MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Effect effect) {
+        return call(method, request, result, effect, settings.timeout());
+    }
+
+    <Q, A, R> Call<Q, A, R> call(
+            MethodDescriptor<Q, A> method, Q request, Function<A, R> result, Effect effect, Duration timeout) {
+        var call = new Call<>(this, method, request, result, effect, timeout);
+        running.add(call);
+        if (closed) {
+            ended(call);
+            call.completeExceptionally(closedException());
+            return call;
+        }
+        sweepLater();
+        call.next();
+        return call;
+    }
+
+    private CompletableFuture<String> login(Login login) {
+        var request = AuthenticateRequest.newBuilder()
+                .setName(login.user())
+                .setPassword(login.password())
+                .build();
+        var call = call(AuthGrpc.getAuthenticateMethod(), request, AuthenticateResponse::getToken, Effect.READ);
+        var token = new CompletableFuture<String>();
+        call.whenComplete((text, failure) -> {
+            if (failure == null) token.complete(text);
+            else if (AUTH_IS_OFF.equals(failure.getMessage())) token.complete("");
+            else token.completeExceptionally(failure);
+        });
+        return token;
+    }
+
+    void ended(Call<?, ?, ?> call) {
+        running.remove(call);
+    }
+
+    private void sweepLater() {
+        if (sweeping.get() || !sweeping.compareAndSet(false, true)) return;
+        if (!closed) timer.schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void sweep() {
+        long now = System.nanoTime();
+        try {
+            for (var call : running) call.tick(now);
+        } finally {
+            sweeping.set(false);
+            if (!running.isEmpty()) sweepLater();
+        }
+    }
+
+    static StoreException closedException() {
+        return new StoreException("the client is closed", "CANCELLED");
+    }
+
+    void close() {
+        closed = true;
+        for (var call : running) {
+            call.completeExceptionally(closedException());
+            call.cancel(true);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.actd.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeRequest.SortOrder;
+import io.actd.protocol.api.RangeRequest.SortTarget;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.ResponseOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.protocol.mvcc.Event;
+
+/** Translates between the types of this package and etcd's messages. */
+final class ProtoConverter {
+    private ProtoConverter() {}
+
+    /** Whether only a member that knows a leader should accept the request; others would let the client wait. */
+    static boolean needsLeader(Object request) {
+        return !(request instanceof RangeRequest range && range.getSerializable());
+    }
+
+    /** For calls on a stream: whether the call waits for this message. */
+    static boolean isAnswer(Object message) {
+        return !(message instanceof WatchResponse watch) || watch.getCanceled();
+    }
+
+    static ByteString bytes(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.unsafe());
+    }
+
+    private static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    static KeyValue item(io.actd.protocol.mvcc.KeyValue kv) {
+        return new KeyValue(
+                bytes(kv.getKey()),
+                bytes(kv.getValue()),
+                kv.getCreateRevision(),
+                kv.getModRevision(),
+                kv.getVersion(),
+                kv.getLease());
+    }
+
+    static Change change(Event event) {
+        return new Change(
+                item(event.getKv()),
+                event.getType() == Event.EventType.DELETE,
+                event.hasPrevKv() ? item(event.getPrevKv()) : null);
+    }
+
+    static RangeRequest range(Op.Get get) {
+        var request = RangeRequest.newBuilder()
+                .setKey(bytes(get.keys().from()))
+                .setRangeEnd(bytes(get.keys().end()))
+                .setLimit(get.limit())
+                .setRevision(get.revision())
+                .setSerializable(get.serializable())
+                .setKeysOnly(get.content() == Op.Content.KEYS)
+                .setCountOnly(get.content() == Op.Content.COUNT)
+                .setMaxCreateRevision(get.createdBefore() == 0 ? 0 : get.createdBefore() - 1);
+        switch (get.order()) {
+            case KEY -> {}
+            case OLDEST_FIRST -> request.setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.ASCEND);
+            case NEWEST_FIRST -> request.setSortTarget(SortTarget.CREATE).setSortOrder(SortOrder.DESCEND);
+        }
+        return request.build();
+    }
+
+    static PutRequest put(Op.Put put) {
+        return PutRequest.newBuilder()
+                .setKey(bytes(put.key()))
+                .setValue(bytes(put.value()))
+                .setLease(put.lease())
+                .setPrevKv(put.previous())
+                .build();
+    }
+
+    static DeleteRangeRequest delete(Op.Delete delete) {
+        return DeleteRangeRequest.newBuilder()
+                .setKey(bytes(delete.keys().from()))
+                .setRangeEnd(bytes(delete.keys().end()))
+                .setPrevKv(delete.previous())
+                .build();
+    }
+
+    static TxnRequest txn(Op.Txn txn) {
+        var request = TxnRequest.newBuilder();
+        for (var condition : txn.conditions()) request.addCompare(compare(condition));
+        for (var op : txn.then()) request.addSuccess(op(op));
+        for (var op : txn.otherwise()) request.addFailure(op(op));
+        return request.build();
+    }
+
+    private static RequestOp op(Op op) {
+        var request = RequestOp.newBuilder();
+        switch (op) {
+            case Op.Get get -> request.setRequestRange(range(get));
+            case Op.Put put -> request.setRequestPut(put(put));
+            case Op.Delete delete -> request.setRequestDeleteRange(delete(delete));
+            case Op.Txn txn -> request.setRequestTxn(txn(txn));
+        }
+        return request.build();
+    }
+
+    private static Compare compare(Condition condition) {
+        var compare = Compare.newBuilder()
+                .setKey(bytes(condition.keys().from()))
+                .setRangeEnd(bytes(condition.keys().end()))
+                .setResult(
+                        switch (condition.is()) {
+                            case EQUAL -> Compare.CompareResult.EQUAL;
+                            case GREATER -> Compare.CompareResult.GREATER;
+                            case LESS -> Compare.CompareResult.LESS;
+                            case NOT_EQUAL -> Compare.CompareResult.NOT_EQUAL;
+                        });
+        long number = condition.number();
+        switch (condition.of()) {
+            case VERSION -> compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number);
+            case CREATE_REVISION ->
+                compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number);
+            case MOD_REVISION -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number);
+            case LEASE -> compare.setTarget(Compare.CompareTarget.LEASE).setLease(number);
+            case VALUE -> compare.setTarget(Compare.CompareTarget.VALUE).setValue(bytes(condition.value()));
+        }
+        return compare.build();
+    }
+
+    static Result.Got got(RangeResponse answer) {
+        var items = answer.getKvsList().stream().map(ProtoConverter::item).toList();
+        return new Result.Got(items, answer.getCount(), answer.getHeader().getRevision());
+    }
+
+    static Result.Written written(PutResponse answer) {
+        return new Result.Written(
+                answer.hasPrevKv() ? item(answer.getPrevKv()) : null,
+                answer.getHeader().getRevision());
+    }
+
+    static Result.Deleted deleted(DeleteRangeResponse answer) {
+        var previous =
+                answer.getPrevKvsList().stream().map(ProtoConverter::item).toList();
+        return new Result.Deleted(
+                answer.getDeleted(), previous, answer.getHeader().getRevision());
+    }
+
+    static Result.Committed committed(TxnResponse answer) {
+        var results =
+                answer.getResponsesList().stream().map(ProtoConverter::result).toList();
+        return new Result.Committed(
+                answer.getSucceeded(), results, answer.getHeader().getRevision());
+    }
+
+    private static Result result(ResponseOp answer) {
+        return switch (answer.getResponseCase()) {
+            case RESPONSE_RANGE -> got(answer.getResponseRange());
+            case RESPONSE_PUT -> written(answer.getResponsePut());
+            case RESPONSE_DELETE_RANGE -> deleted(answer.getResponseDeleteRange());
+            case RESPONSE_TXN -> committed(answer.getResponseTxn());
+            case RESPONSE_NOT_SET -> throw new IllegalStateException("an empty answer in a transaction");
+        };
+    }
+}

@@ -1,0 +1,61 @@
+package io.actd.client;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+
+/** Runs the callbacks of one watch or session in order, and not on network threads. */
+final class SerialExecutor {
+    private record Task(Runnable work, long bytes) {}
+
+    private static final System.Logger LOG = System.getLogger("io.actd.client");
+
+    private final Executor executor;
+    private final Runnable onEmpty;
+    private final Queue<Task> waiting = new ArrayDeque<>();
+    private boolean running;
+    private long bytes;
+
+    /** @param onEmpty runs each time that the queue is empty again */
+    SerialExecutor(Executor executor, Runnable onEmpty) {
+        this.executor = executor;
+        this.onEmpty = onEmpty;
+    }
+
+    /** Queues a callback, and returns the bytes of all waiting callbacks, including this one. */
+    long add(long weight, Runnable work) {
+        long held;
+        synchronized (this) {
+            waiting.add(new Task(work, weight));
+            bytes += weight;
+            held = bytes;
+            if (running) return held;
+            running = true;
+        }
+        executor.execute(this::run);
+        return held;
+    }
+
+    private void run() {
+        while (true) {
+            Task task;
+            synchronized (this) {
+                task = waiting.poll();
+                if (task == null) {
+                    running = false;
+                    break;
+                }
+            }
+            try {
+                task.work.run();
+            } catch (RuntimeException | Error e) {
+                LOG.log(Level.WARNING, "a callback failed", e);
+            }
+            synchronized (this) {
+                bytes -= task.bytes;
+            }
+        }
+        onEmpty.run();
+    }
+}

@@ -1,0 +1,94 @@
+package io.actd.client.recipes;
+
+import static java.util.Objects.requireNonNull;
+
+import io.actd.client.Op;
+import io.actd.client.Session;
+import io.actd.client.Store;
+import io.actd.client.StoreException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key that exists as long as this program runs. If its session is lost, for example because the network failed, the key is
+ * written again as soon as the store answers.
+ */
+public final class EphemeralKey implements AutoCloseable {
+    private static final long PAUSE_MILLIS = 500;
+
+    private final Store store;
+    private final Op.Put put;
+    private final Duration life;
+    private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable Session session;
+
+    /**
+     * Writes the key, and keeps it in the store.
+     *
+     * @param life how long the key stays after this program has died or was cut off
+     */
+    public EphemeralKey(Store store, Op.Put put, Duration life) {
+        this.store = requireNonNull(store, "store");
+        this.put = requireNonNull(put, "put");
+        this.life = requireNonNull(life, "life");
+        show();
+        this.thread = Thread.ofVirtual().name("actd-presence").start(this::keep);
+    }
+
+    private void show() {
+        var next = store.session(life);
+        session = next; // so that close() ends it, even if the write fails
+        try {
+            store.when().then(put.during(next)).repeatable().commit();
+        } catch (StoreException e) {
+            next.end();
+            throw e;
+        }
+    }
+
+    private void keep() {
+        try {
+            while (closed.getCount() > 0 && !store.isClosed()) {
+                var now = session;
+                if (now != null && now.isHeld()) {
+                    var ended = new CountDownLatch(1);
+                    now.lost().thenRun(ended::countDown);
+                    ended.await();
+                } else if (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    showAgain();
+                }
+            }
+        } catch (InterruptedException e) {
+            // closed
+        }
+    }
+
+    private void showAgain() {
+        try {
+            show();
+        } catch (StoreException e) {
+            // the store does not answer yet
+        }
+    }
+
+    /** Deletes the key. */
+    @Override
+    public void close() {
+        closed.countDown();
+        thread.interrupt();
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        var last = session;
+        if (last != null) last.close();
+        if (interrupted) Thread.currentThread().interrupt();
+    }
+}

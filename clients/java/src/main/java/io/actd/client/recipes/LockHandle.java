@@ -1,0 +1,92 @@
+package io.actd.client.recipes;
+
+import io.actd.client.Bytes;
+import io.actd.client.Condition;
+import io.actd.client.Keys;
+import io.actd.client.Op;
+import io.actd.client.Session;
+import io.actd.client.Store;
+import io.actd.client.StoreException;
+import java.util.concurrent.TimeUnit;
+
+/** A lock, permit or leadership that this program holds. It ends with {@link #close} or with its session. */
+public final class LockHandle implements AutoCloseable {
+    private static final long RETRY_MILLIS = 200;
+
+    private final Store store;
+    private final Session session;
+    private final Bytes key;
+    private final long token;
+    private volatile boolean released;
+
+    LockHandle(Store store, Session session, Bytes key, long token) {
+        this.store = store;
+        this.session = session;
+        this.key = key;
+        this.token = token;
+    }
+
+    /**
+     * A condition that is true in the store as long as this is held, and never again. Use it for writes that only the holder may
+     * do.
+     *
+     * <pre>{@code
+     * boolean done = store.when(hold.stillHeld()).then(put("stock/7", "11")).commit().succeeded();
+     * }</pre>
+     */
+    public Condition stillHeld() {
+        return Keys.key(key).hasCreateRevision(token);
+    }
+
+    /** The fencing token: higher than that of every earlier holder. It is for other systems that compare tokens. */
+    public long token() {
+        return token;
+    }
+
+    /** Whether it is certainly still held, by this machine's clock. The program may be paused right after the answer. */
+    public boolean isHeld() {
+        return !released && session.isHeld();
+    }
+
+    /** The key in the store that represents this hold. */
+    public Bytes key() {
+        return key;
+    }
+
+    Session session() {
+        return session;
+    }
+
+    /** Releases it. If the store does not answer, a background thread tries again as long as the session lives. */
+    @Override
+    public void close() {
+        if (!isHeld()) return;
+        released = true;
+        try {
+            delete(store, stillHeld());
+        } catch (StoreException e) {
+            deleteLater(store, session, stillHeld());
+        }
+    }
+
+    private static void delete(Store store, Condition mine) {
+        store.when(mine).then(Op.delete(mine.keys())).repeatable().commit();
+    }
+
+    /** Deletes the key in the background if {@code mine} holds. Tries until that is done or the session ends. */
+    static void deleteLater(Store store, Session session, Condition mine) {
+        Thread.ofVirtual().name("actd-release").start(() -> {
+            while (session.isHeld()) {
+                try {
+                    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                    delete(store, mine);
+                    return;
+                } catch (StoreException e) {
+                    // try again
+                } catch (InterruptedException e) {
+                    return;
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,162 @@
+package io.actd.client.recipes;
+
+import static java.util.Objects.requireNonNull;
+
+import io.actd.client.Bytes;
+import io.actd.client.Change;
+import io.actd.client.Keys;
+import io.actd.client.LeaseNotFoundException;
+import io.actd.client.Op;
+import io.actd.client.Result;
+import io.actd.client.Session;
+import io.actd.client.Store;
+import io.actd.client.StoreException;
+import io.actd.client.Watch;
+import io.actd.client.WatchListener;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue of waiting programs. Each has its own key, and the program with the oldest key is first. The keys are those of etcd's
+ * Go package {@code concurrency}, so that Java and Go programs can wait in the same queue.
+ */
+final class WaitQueue {
+    static final Duration FOR_EVER = Duration.ofDays(36_500);
+
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
+    private final Store store;
+    private final Session session;
+
+    WaitQueue(Store store, Session session) {
+        this.store = requireNonNull(store, "store");
+        this.session = requireNonNull(session, "session");
+    }
+
+    /** The end of a time-out in nanoTime, however long it is. */
+    static long deadline(Duration timeout) {
+        return System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    /** Joins the queue at its end. Threads of one session have different keys, so each has its own place. */
+    LockHandle join(String prefix, String value) throws InterruptedException {
+        var key = Bytes.of(prefix + Long.toHexString(session.lease()) + "-" + NUMBERS.incrementAndGet());
+        Result.Committed joined;
+        try {
+            joined = store.when(Keys.key(key).isAbsent())
+                    .then(Op.put(key, Bytes.of(value)).during(session))
+                    .otherwise(Op.get(Keys.key(key)))
+                    .repeatable()
+                    .commit();
+        } catch (StoreException e) {
+            // The key may have been written all the same, and would block all later programs.
+            LockHandle.deleteLater(store, session, Keys.key(key).exists());
+            throw reason(e);
+        }
+        long token = joined.succeeded()
+                ? joined.revision()
+                : joined.got(0).first().orElseThrow(SessionLostException::new).createRevision();
+        return new LockHandle(store, session, key, token);
+    }
+
+    /** Why a call failed: {@link Store} reports an interrupt and an ended lease as other exceptions than a lock does. */
+    StoreException reason(StoreException failure) throws InterruptedException {
+        if (Thread.interrupted()) throw new InterruptedException();
+        boolean lost = failure instanceof LeaseNotFoundException || !session.isHeld();
+        return lost ? new SessionLostException() : failure;
+    }
+
+    /** Decides from the places ahead whether it is this place's turn. */
+    interface Ahead {
+        /** Null if it is this place's turn; else the keys of which at least one must be deleted first. */
+        @Nullable
+        Keys of(Result.Got ahead);
+    }
+
+    /**
+     * Waits until it is this place's turn; if that fails, the place is given up. Throws {@link SessionLostException}
+     * as soon as the key of the place is deleted, which may be long before the session notices a revoked lease.
+     *
+     * @param reader reads the places that can block {@code place}
+     * @return whether the turn came in time
+     */
+    boolean await(LockHandle place, Op.Get reader, Ahead turn, long deadline) throws InterruptedException {
+        boolean reached = false;
+        try {
+            while (true) {
+                var seen = store.when(place.stillHeld())
+                        .then(reader.createdBefore(place.token()))
+                        .commit();
+                if (!seen.succeeded()) throw new SessionLostException();
+                var ahead = seen.got(0);
+                var blocking = turn.of(ahead);
+                if (blocking == null) {
+                    if (!session.isHeld()) throw new SessionLostException();
+                    reached = true;
+                    return true;
+                }
+                if (!awaitAny(List.of(blocking, Keys.key(place.key())), seen.revision() + 1, Change::deleted, deadline))
+                    return false;
+            }
+        } catch (StoreException e) {
+            throw reason(e);
+        } finally {
+            if (!reached) place.close();
+        }
+    }
+
+    /**
+     * Waits until these keys may have changed since revision {@code from}.
+     *
+     * @param wanted selects the changes that count
+     * @return false if the deadline passed first
+     */
+    boolean awaitChange(Keys keys, long from, Predicate<Change> wanted, long deadline) throws InterruptedException {
+        return awaitAny(List.of(keys), from, wanted, deadline);
+    }
+
+    private boolean awaitAny(List<Keys> ranges, long from, Predicate<Change> wanted, long deadline)
+            throws InterruptedException {
+        if (deadline - System.nanoTime() <= 0) return false;
+        var happened = new CompletableFuture<Boolean>();
+        var listener = new WatchListener() {
+            @Override
+            public void changed(Change change) {
+                if (wanted.test(change)) happened.complete(true);
+            }
+
+            @Override
+            public void refreshed(Result.Got copy) {
+                happened.complete(true);
+            }
+
+            @Override
+            public void failed(StoreException cause) {
+                happened.completeExceptionally(cause);
+            }
+        };
+        var watches = new ArrayList<Watch>();
+        try (var loss = session.onChange(state -> {
+            if (state == Session.State.LOST) happened.completeExceptionally(new SessionLostException());
+        })) {
+            for (var keys : ranges) watches.add(store.watch(keys, from, listener));
+            if (!session.isHeld()) throw new SessionLostException();
+            return happened.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StoreException known) throw known;
+            throw new IllegalStateException(e);
+        } finally {
+            watches.forEach(Watch::close);
+        }
+    }
+}

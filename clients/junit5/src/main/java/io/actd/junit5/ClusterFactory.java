@@ -1,0 +1,107 @@
+package io.actd.junit5;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Makes the clusters of a test run. They share the server's classes and a temporary directory, which ends with the run. */
+@SuppressWarnings("deprecation") // JUnit before 5.13 closes only resources of this type
+final class ClusterFactory implements ExtensionContext.Store.CloseableResource, AutoCloseable {
+    private static final String PREFIX = "actd-junit5-";
+
+    private final Path dir;
+    private final ServerLauncher servers;
+    private final Map<Integer, CompletableFuture<ActdCluster>> early = new ConcurrentHashMap<>();
+    private final Queue<CompletableFuture<Void>> endings = new ConcurrentLinkedQueue<>();
+
+    ClusterFactory() throws IOException {
+        deleteLeftovers(Path.of(System.getProperty("java.io.tmpdir")));
+        dir = Files.createTempDirectory(PREFIX + ProcessHandle.current().pid() + "-");
+        servers = new ServerLauncher(Files.createDirectory(dir.resolve("lib")));
+    }
+
+    /** Begins to start a cluster for the next {@link #start} of that size. */
+    void startEarly(int members) {
+        early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> Thread.ofPlatform()
+                .name("actd-start")
+                .start(task)));
+    }
+
+    /** An unused cluster that serves clients. */
+    ActdCluster start(int members) {
+        var begun = early.remove(members);
+        return begun == null ? startNew(members) : begun.join();
+    }
+
+    private ActdCluster startNew(int members) {
+        var cluster = create(members);
+        var started = cluster.start();
+        try (var client = cluster.connect()) {
+            client.async().get("ready"); // loads the client's classes while the members load theirs
+            started.join();
+            return cluster;
+        } catch (RuntimeException e) {
+            end(cluster);
+            throw e;
+        }
+    }
+
+    private ActdCluster create(int members) {
+        try {
+            return new ActdCluster(servers, members, Files.createTempDirectory(dir, "cluster"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Ends a cluster and deletes its data, without waiting for it. */
+    void end(ActdCluster cluster) {
+        var closed = cluster.members().stream().map(ActdMember::close).toArray(CompletableFuture[]::new);
+        endings.add(CompletableFuture.allOf(closed).thenRun(() -> delete(cluster.dir())));
+    }
+
+    @Override
+    public void close() {
+        early.values().forEach(unused -> unused.thenAccept(this::end)
+                .exceptionally(failed -> null)
+                .join());
+        endings.forEach(CompletableFuture::join);
+        servers.close();
+        delete(dir);
+    }
+
+    private static void delete(Path dir) {
+        try (var files = Files.walk(dir)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Deletes what test runs that were killed have left, after a day: a process of another container can not be seen. */
+    private static void deleteLeftovers(Path temporary) throws IOException {
+        var yesterday = FileTime.from(Instant.now().minus(Duration.ofDays(1)));
+        try (var left = Files.newDirectoryStream(temporary, PREFIX + "[0-9]*-*")) {
+            for (var dir : left) {
+                long pid = Long.parseLong(dir.getFileName().toString().split("-")[2]);
+                if (ProcessHandle.of(pid).isPresent()) continue;
+                try {
+                    if (Files.getLastModifiedTime(dir).compareTo(yesterday) < 0) delete(dir);
+                } catch (IOException | UncheckedIOException e) {
+                    // it is another user's, or another test run deletes it at this moment
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.actd.junit5;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarFile;
+
+/**
+ * Starts members in their own class loader. It has only the JDK and the server's jars, which this jar contains, so the test may
+ * use any version of Pekko, Scala, gRPC or Netty. {@code -Dactd.server.lib=DIR} uses the jars in DIR instead.
+ */
+final class ServerLauncher implements AutoCloseable {
+    private static final String BUNDLE = "/META-INF/actd-server/";
+
+    private final URLClassLoader classes;
+
+    /** @param dir directory for the unpacked jars */
+    ServerLauncher(Path dir) throws IOException {
+        var urls = new ArrayList<URL>();
+        for (var jar : jars(dir)) urls.add(jar.toUri().toURL());
+        // RocksDB is too large to be contained. Machines without a native LevelDB have it on the test's class path.
+        for (var found :
+                Collections.list(ServerLauncher.class.getClassLoader().getResources("org/rocksdb/RocksDB.class")))
+            urls.add(((JarURLConnection) found.openConnection()).getJarFileURL());
+        urls.add(ServerLauncher.class.getProtectionDomain().getCodeSource().getLocation());
+        classes = new URLClassLoader("actd", urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+            /** Hides manifests. Pekko reads them to compare versions, which takes long and is not needed for these jars. */
+            @Override
+            public Enumeration<URL> findResources(String name) throws IOException {
+                return name.equals(JarFile.MANIFEST_NAME) ? Collections.emptyEnumeration() : super.findResources(name);
+            }
+        };
+    }
+
+    private static List<Path> jars(Path dir) throws IOException {
+        var elsewhere = System.getProperty("actd.server.lib");
+        if (elsewhere != null) {
+            try (var files = Files.list(Path.of(elsewhere))) {
+                return files.filter(file -> file.toString().endsWith(".jar"))
+                        .sorted()
+                        .toList();
+            }
+        }
+        var unpacked = new ArrayList<Path>();
+        for (var name : read(BUNDLE + "index").lines().toList()) {
+            try (var jar = ServerLauncher.class.getResourceAsStream(BUNDLE + name)) {
+                if (jar == null) throw new IOException("actd-junit5 lacks " + name);
+                var file = dir.resolve(name);
+                Files.copy(jar, file);
+                unpacked.add(file);
+            }
+        }
+        return unpacked;
+    }
+
+    private static String read(String resource) throws IOException {
+        try (var content = ServerLauncher.class.getResourceAsStream(resource)) {
+            if (content == null) throw new IOException("no server in the jar of actd-junit5; set -Dactd.server.lib");
+            return new String(content.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Starts a member, and returns when it serves clients. */
+    Server start(Map<String, String> flags) {
+        try {
+            var etcd = System.getProperty("actd.etcd");
+            if (etcd != null) return new EtcdProcess(etcd, flags);
+            var host = withClasses(() -> classes.loadClass("io.actd.junit5.server.EmbeddedServer")
+                    .getConstructor(Map.class, String.class)
+                    .newInstance(flags, System.getProperty("actd.log", "ERROR")));
+            return (Server) Proxy.newProxyInstance(
+                    Server.class.getClassLoader(),
+                    new Class<?>[] {Server.class},
+                    (proxy, method, arguments) -> withClasses(() -> host.getClass()
+                            .getMethod(method.getName(), method.getParameterTypes())
+                            .invoke(host, arguments)));
+        } catch (ReflectiveOperationException | IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private interface Work {
+        Object run() throws ReflectiveOperationException;
+    }
+
+    /** Pekko finds its configuration through the thread's class loader. */
+    private Object withClasses(Work work) throws ReflectiveOperationException {
+        var thread = Thread.currentThread();
+        var before = thread.getContextClassLoader();
+        thread.setContextClassLoader(classes);
+        try {
+            return work.run();
+        } catch (InvocationTargetException e) {
+            var cause = e.getCause();
+            throw new IllegalStateException("actd: " + (cause == null ? e : cause.getMessage()), cause);
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            classes.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

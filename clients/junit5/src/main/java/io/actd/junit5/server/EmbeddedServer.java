@@ -1,0 +1,113 @@
+package io.actd.junit5.server;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import io.actd.actors.api.LeaseApi;
+import io.actd.actors.peer.PeerNetwork;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.server.HostProcess;
+import io.actd.node.server.Node;
+import io.actd.node.server.NodeExit;
+import io.actd.node.server.StartupException;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.state.LeaseView.LeaseInfo;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseTimeToLiveResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A member. {@code io.actd.junit5.Server} has the same methods, and calls these by their names. */
+public final class EmbeddedServer {
+    private static final Duration EXPIRY = Duration.ofSeconds(5);
+
+    private final PartitionableNetwork severed = new PartitionableNetwork();
+    private final AdvancingClock clock = new AdvancingClock();
+    private final Node node;
+
+    /**
+     * Starts the member.
+     *
+     * @param log level of the messages on standard output, e.g. {@code WARN}
+     */
+    public EmbeddedServer(Map<String, String> flags, String log) throws StartupException {
+        synchronized (EmbeddedServer.class) { // members that start together would log before the level is set
+            if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
+                context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.valueOf(log));
+        }
+        node = Node.start(NodeConfig.parse(flags), new Failpoints(), new HostProcess() {
+            @Override
+            public Clock clock() {
+                return clock;
+            }
+
+            @Override
+            public PeerNetwork network(PeerNetwork network) {
+                return severed.around(network);
+            }
+
+            @Override
+            public void ended(NodeExit exit, String reason) {}
+        });
+    }
+
+    /** The URL for clients. */
+    public String url() {
+        return node.clientUrls().getFirst();
+    }
+
+    /** Whether the member is the leader. */
+    public boolean leads() {
+        return node.isLeader();
+    }
+
+    /** With {@code true}, drops all messages from and to other members; with {@code false}, stops doing so. */
+    public void cutOff(boolean cut) {
+        severed.cut(cut);
+    }
+
+    /**
+     * Moves this member's clock forward, for tests of what a program does when its lease ends. Requests that are under way may time
+     * out. The leader decides when leases end. There, this method waits up to five seconds until the leases with less than a second
+     * left are gone.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public void advanceClock(Duration time) {
+        var member = node.member();
+        List<Long> leases = leads()
+                ? member.state().leases().all().stream().map(LeaseInfo::leaseId).toList()
+                : List.of();
+        long deadline = System.nanoTime() + EXPIRY.toNanos();
+        // A new leader answers only after it has begun to count the time of the leases.
+        if (!leases.isEmpty()) isEnding(member, leases.getFirst(), deadline);
+        clock.advance(time);
+        for (long lease : leases) {
+            while (System.nanoTime() - deadline < 0 && isEnding(member, lease, deadline))
+                LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    /** True unless the leader says that the lease is gone, or has at least a second left. */
+    private static boolean isEnding(LeaseApi leader, long lease, long deadlineNanos) {
+        var ending = new CompletableFuture<Boolean>();
+        leader.timeToLive(
+                lease,
+                false,
+                outcome -> ending.complete(
+                        !(outcome instanceof Outcome.Ok(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
+        return ending.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    /** Stops the member. */
+    public void close() {
+        node.stop();
+    }
+}

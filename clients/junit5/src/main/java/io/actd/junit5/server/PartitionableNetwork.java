@@ -1,0 +1,59 @@
+package io.actd.junit5.server;
+
+import io.actd.actors.peer.PeerAddress;
+import io.actd.actors.peer.PeerListener;
+import io.actd.actors.peer.PeerMessage;
+import io.actd.actors.peer.PeerNetwork;
+import io.actd.actors.peer.PeerTransport;
+import java.util.Collection;
+
+/** A network between members that can be cut: then every message is lost, in both directions. */
+final class PartitionableNetwork {
+    private volatile boolean cut;
+
+    void cut(boolean cut) {
+        this.cut = cut;
+    }
+
+    PeerNetwork around(PeerNetwork network) {
+        return (guardian, self, listener) -> outward(network.open(guardian, self, inward(listener)));
+    }
+
+    private PeerListener inward(PeerListener listener) {
+        return new PeerListener() {
+            @Override
+            public void received(PeerMessage message) {
+                if (!cut) listener.received(message);
+            }
+
+            @Override
+            public void lost(long peer) {
+                listener.lost(peer);
+            }
+
+            @Override
+            public void unsent(PeerMessage message) {
+                listener.unsent(message);
+            }
+        };
+    }
+
+    private PeerTransport outward(PeerTransport transport) {
+        return new PeerTransport() {
+            @Override
+            public void send(PeerMessage message) {
+                if (!cut) transport.send(message);
+            }
+
+            @Override
+            public void members(Collection<PeerAddress> members) {
+                transport.members(members);
+            }
+
+            @Override
+            public void introduce(PeerAddress stranger) {
+                transport.introduce(stranger);
+            }
+        };
+    }
+}

@@ -1,0 +1,30 @@
+package io.actd.pekko;
+
+import com.typesafe.config.ConfigException;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.cluster.Cluster;
+
+/**
+ * Forms a Pekko cluster through the store, without seed nodes or Cluster Bootstrap. Even if many nodes start at once, they form
+ * one cluster.
+ *
+ * <pre>{@code
+ * ClusterJoin.cluster(system);          // actd.join.name = "orders"
+ * }</pre>
+ */
+public final class ClusterJoin {
+    private ClusterJoin() {}
+
+    /** Lets this node found or join the cluster that {@code actd.join.name} names. Completed when it is a member. */
+    public static CompletionStage<Done> cluster(ClassicActorSystemProvider system) {
+        var config = system.classicSystem().settings().config();
+        var name = config.getString("actd.join.name");
+        if (name.isEmpty())
+            throw new ConfigException.BadValue(
+                    config.origin(), "actd.join.name", "the cluster needs a name, e.g. actd.join.name = \"orders\"");
+        var joining = new JoinTask(system.classicSystem(), Cluster.get(system), ActdStore.get(system), name);
+        return joining.start();
+    }
+}

@@ -1,0 +1,239 @@
+package io.actd.pekko;
+
+import io.actd.client.KeyValue;
+import io.actd.client.Keys;
+import io.actd.client.Op;
+import io.actd.client.Session;
+import io.actd.client.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.event.LoggingAdapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of {@link ClusterJoin} on one node, on its own thread.
+ *
+ * <p>Each node has a key below {@code nodes/}, under its session. A node that finds no such key founds the cluster: one
+ * transaction writes its key and the cluster's id. The other nodes join the addresses that they read. If all keys are gone but
+ * the id is still there, the nodes may only have lost the store for a while, so a new node waits some seconds for them before it
+ * founds a cluster.
+ */
+final class JoinTask {
+    /** The reason for a shutdown when this node's cluster is no longer the one that the store knows. */
+    record AnotherCluster(String name) implements CoordinatedShutdown.Reason {}
+
+    private static final Duration COMEBACK = Duration.ofSeconds(5);
+    private static final Duration LET_IN = Duration.ofSeconds(5);
+    private static final Duration COMPLAINT = Duration.ofSeconds(10);
+    private static final long PAUSE_MILLIS = 300;
+
+    private final ActorSystem system;
+    private final Cluster cluster;
+    private final ActdStore store;
+    private final String name;
+    private final String nodes;
+    private final String id;
+    private final String self;
+    private final LoggingAdapter log;
+    /** The id of this process, which distinguishes it from an earlier process at the same address. */
+    private final String me = UUID.randomUUID().toString();
+
+    private final CountDownLatch up = new CountDownLatch(1);
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final CompletableFuture<Done> joined = new CompletableFuture<>();
+    private final Thread thread;
+
+    private volatile @Nullable Session session;
+    private volatile @Nullable String clusterId;
+    private long emptySince;
+    private long complained = System.nanoTime();
+
+    JoinTask(ActorSystem system, Cluster cluster, ActdStore store, String name) {
+        this.system = system;
+        this.cluster = cluster;
+        this.store = store;
+        this.name = name;
+        this.nodes = store.prefix() + "cluster/" + name + "/nodes/";
+        this.id = store.prefix() + "cluster/" + name + "/id";
+        this.self = cluster.selfAddress().toString();
+        this.log = Logging.getLogger(system, ClusterJoin.class);
+        this.thread = Thread.ofVirtual().name("actd-join-" + name).unstarted(this::run);
+    }
+
+    CompletionStage<Done> start() {
+        cluster.registerOnMemberUp(() -> {
+            up.countDown();
+            joined.complete(Done.getInstance());
+        });
+        CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseClusterShutdown(), "actd join", this::leave);
+        thread.start();
+        return joined.minimalCompletionStage();
+    }
+
+    private void run() {
+        try {
+            while (!me.equals(clusterId) && !isAdmitted()) {
+                try {
+                    enter();
+                } catch (StoreException e) {
+                    emptySince = 0;
+                    complain(e);
+                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                }
+            }
+            stay();
+        } catch (InterruptedException e) {
+            // the actor system ends
+        }
+    }
+
+    /** True before the node is up, too: a cluster may wait for more members. */
+    private boolean isAdmitted() {
+        return up.getCount() == 0 || cluster.selfMember().status() != MemberStatus.removed();
+    }
+
+    private void complain(StoreException e) {
+        if (System.nanoTime() - complained < COMPLAINT.toNanos()) return;
+        complained = System.nanoTime();
+        log.warning("Can not join the cluster {} while the store is away: {}", name, e.getMessage());
+    }
+
+    private Session session() {
+        var now = session;
+        if (now != null && now.isHeld()) return now;
+        now = store.store().session(store.sessionTimeout());
+        session = now;
+        return now;
+    }
+
+    /** One step towards the cluster. */
+    private void enter() throws InterruptedException {
+        var all = Keys.prefix(nodes);
+        var seen = store.store().when().then(Op.get(id), Op.get(all)).commit();
+        var known = seen.got(0).first();
+        var others = new ArrayList<KeyValue>();
+        for (var node : seen.got(1).items()) {
+            if (!node.key().toString().equals(nodes + self)) others.add(node);
+            else if (!node.asString().equals(me)) forget(node);
+        }
+        if (isAdmitted()) return; // meanwhile, to the cluster whose id it knows
+        if (known.isPresent() && known.get().asString().equals(me)) {
+            found(); // an earlier attempt succeeded, but its answer was lost
+        } else if (!others.isEmpty() && known.isPresent()) {
+            emptySince = 0;
+            clusterId = known.get().asString();
+            join(others);
+        } else if (!others.isEmpty() || (known.isPresent() && !isDeserted())) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } else {
+            long revision = known.map(KeyValue::modRevision).orElse(0L);
+            var founded = store.store()
+                    .when(all.isAbsent(), Keys.key(id).hasModRevision(revision))
+                    .then(Op.put(id, me), Op.put(nodes + self, me).during(session()))
+                    .repeatable()
+                    .commit();
+            if (founded.succeeded()) found();
+        }
+    }
+
+    /** Deletes the key of an earlier process at this address. It is dead, because this process has its port. */
+    private void forget(KeyValue node) {
+        store.store()
+                .when(Keys.key(node.key()).hasModRevision(node.modRevision()))
+                .then(Op.delete(Keys.key(node.key())))
+                .repeatable()
+                .commit();
+    }
+
+    private boolean isDeserted() {
+        long now = System.nanoTime();
+        if (emptySince == 0) emptySince = now;
+        return now - emptySince > COMEBACK.toNanos();
+    }
+
+    private void found() {
+        log.info("Founds the cluster {}", name);
+        clusterId = me;
+        cluster.join(cluster.selfAddress());
+    }
+
+    private void join(List<KeyValue> others) throws InterruptedException {
+        List<Address> addresses = others.stream()
+                .map(node -> AddressFromURIString.parse(node.key().toString().substring(nodes.length())))
+                .toList();
+        log.info("Joins the cluster {} at {}", name, addresses);
+        cluster.joinSeedNodes(addresses);
+        up.await(LET_IN.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Keeps this node's key, so that others find the cluster. */
+    private void stay() throws InterruptedException {
+        while (ended.getCount() > 0) {
+            try {
+                var current = session();
+                var own = String.valueOf(clusterId);
+                var shown = store.store()
+                        .when(Keys.key(id).hasValue(own))
+                        .then(Op.put(nodes + self, me).during(current))
+                        .otherwise(Op.get(id))
+                        .repeatable()
+                        .commit();
+                if (!shown.succeeded() && shown.got(0).items().isEmpty()) {
+                    // A node that left took itself for the last one, or the store has lost its data.
+                    store.store()
+                            .when(Keys.key(id).isAbsent())
+                            .then(Op.put(id, own))
+                            .repeatable()
+                            .commit();
+                    continue;
+                }
+                if (!shown.succeeded()) {
+                    log.error(
+                            "Another cluster {} was founded while this node could not reach the store: it shuts down",
+                            name);
+                    CoordinatedShutdown.get(system).run(new AnotherCluster(name));
+                    return;
+                }
+                var lost = new CountDownLatch(1);
+                current.lost().thenRun(lost::countDown);
+                lost.await();
+            } catch (StoreException e) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+
+    /** Deletes this node's key. The last node also deletes the cluster's id, so that the next start need not wait. */
+    private CompletionStage<Done> leave() {
+        ended.countDown();
+        thread.interrupt();
+        return CompletableFuture.runAsync(
+                        () -> {
+                            var last = session;
+                            if (last != null) last.close();
+                            store.store()
+                                    .when(
+                                            Keys.prefix(nodes).isAbsent(),
+                                            Keys.key(id).hasValue(String.valueOf(clusterId)))
+                                    .then(Op.delete(id))
+                                    .repeatable()
+                                    .commit();
+                        },
+                        Thread::startVirtualThread)
+                .handle((done, failure) -> Done.getInstance());
+    }
+}

@@ -1,0 +1,229 @@
+package io.actd.pekko;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.junit5.ActdCluster;
+import io.actd.junit5.ActdTest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Three nodes as processes, and three members of the store. In each round the network splits, or a node or a member is killed.
+ * There are never two singletons at once, at least one node survives, and the singleton is back in time. {@code
+ * -Dstories.scale=8} plays 56 rounds.
+ */
+@ActdTest(members = 3)
+@Tag("soak")
+class SplitBrainIT {
+    private static final int ROUNDS = Blow.values().length * Integer.getInteger("stories.scale", 1);
+    private static final long SEED = Long.getLong("stories.seed", 1);
+    /** The limit that docs/pekko.md states: stable-after plus session-timeout plus 5 s. */
+    private static final Duration BACK = Duration.ofSeconds(3 + 5 + 5);
+    /** A busy machine notices later that a node is gone. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** The time in which a node had the singleton, in nanoseconds. */
+    private record Term(long from, long until) {}
+
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Term> terms = new ArrayList<>();
+
+    /** The fault of a round. */
+    private enum Blow {
+        SPLIT,
+        KILLED_NODE,
+        KILLED_MEMBER,
+        SPLIT_AND_KILLED_MEMBER,
+        SPLIT_AND_FROZEN_MEMBER,
+        EACH_NODE_ALONE,
+        ONE_BROKEN_LINK
+    }
+
+    /** A process with its output. The test object is the lock, and is notified of each change. */
+    private final class Node {
+        final Process process;
+        final PrintStream orders;
+        final List<String> said = new ArrayList<>();
+
+        @Nullable
+        String address;
+        /** How often its actor system ended. */
+        int ends;
+        /** The time at which it got the singleton; 0 if it does not have it. */
+        long since;
+
+        Node(String endpoints) throws IOException {
+            process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
+                            "-Xmx256m",
+                            "-cp",
+                            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                            SplitBrainNode.class.getName(),
+                            endpoints)
+                    .redirectErrorStream(true)
+                    .start();
+            orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
+            Thread.ofVirtual().start(this::read);
+        }
+
+        private void read() {
+            try (var out =
+                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+                out.lines().forEach(this::hear);
+            } catch (IOException | UncheckedIOException e) {
+                // killed
+            }
+        }
+
+        private void hear(String line) {
+            synchronized (SplitBrainIT.this) {
+                said.add(line);
+                if (!line.startsWith(SplitBrainNode.MARK)) return;
+                var words = line.split(" ", 4);
+                long time = Long.parseLong(words[1]);
+                switch (words[2]) {
+                    case "up" -> address = words[3];
+                    case "down" -> {
+                        address = null;
+                        ends++;
+                    }
+                    case "begins" -> since = time;
+                    case "ends" -> loses(time);
+                    default -> throw new IllegalStateException(line);
+                }
+                SplitBrainIT.this.notifyAll();
+            }
+        }
+
+        private void loses(long time) {
+            if (since != 0) terms.add(new Term(since, time));
+            since = 0;
+        }
+
+        void cutFrom(Node other) {
+            orders.println(other.address);
+            other.orders.println(address);
+        }
+
+        void kill() throws InterruptedException {
+            long time = System.nanoTime();
+            process.destroyForcibly().waitFor();
+            synchronized (SplitBrainIT.this) {
+                loses(time);
+            }
+        }
+    }
+
+    private synchronized void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            assertTrue(left > 0, () -> "in vain awaited: " + what + "\n" + String.join("\n", said()));
+            wait(left);
+        }
+    }
+
+    private List<String> said() {
+        return nodes.stream()
+                .flatMap(node -> node.said.stream().map(line -> nodes.indexOf(node) + ": " + line))
+                .toList();
+    }
+
+    private synchronized boolean isWhole() {
+        return nodes.stream().allMatch(node -> node.address != null) && home() != null;
+    }
+
+    private synchronized @Nullable Node home() {
+        return nodes.stream().filter(node -> node.since != 0).findFirst().orElse(null);
+    }
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void one_side_goes_on_with_the_only_singleton(ActdCluster store) throws Exception {
+        var random = new Random(SEED);
+        try {
+            for (int i = 0; i < 3; i++) nodes.add(new Node(store.endpoints()));
+            await("the first cluster", this::isWhole);
+            for (int round = 0; round < ROUNDS; round++) {
+                var blow = Blow.values()[round % Blow.values().length];
+                play(blow, nodes.get(random.nextInt(nodes.size())), store);
+                checkThatThereWasOne();
+            }
+        } finally {
+            for (var node : nodes) node.kill();
+        }
+    }
+
+    /** Checks that no two singletons overlapped; one that still runs counts as well. */
+    private synchronized void checkThatThereWasOne() {
+        var all = new ArrayList<>(terms);
+        for (var node : nodes) if (node.since != 0) all.add(new Term(node.since, Long.MAX_VALUE));
+        all.sort(Comparator.comparingLong(Term::from));
+        for (int i = 1; i < all.size(); i++)
+            assertTrue(all.get(i - 1).until <= all.get(i).from, "two singletons at the same time");
+    }
+
+    /** @param victim the node that is killed, or alone on its side of the split */
+    private void play(Blow blow, Node victim, ActdCluster store) throws Exception {
+        var home = home();
+        var others = nodes.stream().filter(node -> node != victim).toList();
+        var before = nodes.stream().collect(Collectors.toMap(node -> node, node -> node.ends));
+        Predicate<Node> ended = node -> node.ends > before.get(node);
+        var member = store.leader();
+        long begun = System.nanoTime();
+        if (blow == Blow.KILLED_MEMBER || blow == Blow.SPLIT_AND_KILLED_MEMBER) member.kill();
+        if (blow == Blow.SPLIT_AND_FROZEN_MEMBER) member.pause();
+        switch (blow) {
+            case KILLED_MEMBER -> {}
+            case KILLED_NODE -> {
+                victim.kill();
+                nodes.remove(victim);
+            }
+            case EACH_NODE_ALONE, ONE_BROKEN_LINK -> {
+                others.getFirst().cutFrom(others.getLast());
+                if (blow == Blow.EACH_NODE_ALONE) others.forEach(victim::cutFrom);
+                await("the end of two nodes", () -> nodes.stream().filter(ended).count() >= 2);
+            }
+            default -> {
+                others.forEach(victim::cutFrom);
+                await(
+                        "the end of one side",
+                        () -> ended.test(victim) || others.stream().allMatch(ended));
+            }
+        }
+        await("the singleton", () -> home() != null);
+        double seconds = home() == home ? 0 : (System.nanoTime() - begun) / 1e9;
+        System.out.printf(
+                "%s%s: the singleton was back after %.1f s%n", blow, victim == home ? " at home" : "", seconds);
+        assertTrue(seconds <= BACK.plus(GRACE).toSeconds(), () -> "too late\n" + String.join("\n", said()));
+        if (blow == Blow.KILLED_NODE) nodes.add(new Node(store.endpoints()));
+        member.restart();
+        await("all nodes", this::isWhole);
+        assertTrue(
+                nodes.stream().filter(before::containsKey).anyMatch(ended.negate()),
+                () -> "no node survived\n" + String.join("\n", said()));
+    }
+}

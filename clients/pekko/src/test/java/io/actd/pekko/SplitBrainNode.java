@@ -1,0 +1,103 @@
+package io.actd.pekko;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterActorRefProvider;
+import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
+import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+
+/**
+ * A node of {@link SplitBrainIT}. Each line of its input is the address of a node from which it must cut itself off. It prints when it
+ * joins or leaves a cluster, and when it gets or loses the singleton. After its actor system was shut down, it starts a new one.
+ */
+final class SplitBrainNode {
+    /** The start of each line for {@link SplitBrainIT}. The time in nanoseconds and the event follow. */
+    static final String MARK = "@ ";
+
+    private static final String SETTINGS = """
+            pekko.remote.artery.advanced.test-mode = on
+            pekko.cluster {
+              downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+              gossip-interval = 1s, leader-actions-interval = 1s # the defaults
+              down-removal-margin = 1s
+              split-brain-resolver {
+                active-strategy = lease-majority
+                stable-after = 3s
+                lease-majority { lease-implementation = actd.lease, acquire-lease-delay-for-minority = 1s }
+              }
+              singleton { use-lease = actd.lease, lease-retry-interval = 1s }
+            }
+            """;
+
+    private SplitBrainNode() {}
+
+    /** The singleton. */
+    static final class Only extends AbstractActor {
+        @Override
+        public void preStart() {
+            tell("begins");
+        }
+
+        @Override
+        public void postStop() {
+            tell("ends");
+        }
+
+        @Override
+        public Receive createReceive() {
+            return emptyBehavior();
+        }
+    }
+
+    private static void tell(String event) {
+        System.out.println(MARK + System.nanoTime() + " " + event);
+    }
+
+    /** Takes the store's URLs. */
+    public static void main(String[] args) {
+        var current = new AtomicReference<ActorSystem>();
+        Thread.ofPlatform().daemon().start(() -> obey(current));
+        while (true) {
+            var system = TestActorSystems.start(args[0], SETTINGS);
+            current.set(system);
+            system.actorOf(
+                    ClusterSingletonManager.props(
+                            Props.create(Only.class, Only::new),
+                            PoisonPill.getInstance(),
+                            ClusterSingletonManagerSettings.create(system)),
+                    "only");
+            ClusterJoin.cluster(system)
+                    .thenRun(() -> tell("up " + Cluster.get(system).selfAddress()));
+            system.getWhenTerminated().toCompletableFuture().join();
+            tell("down");
+        }
+    }
+
+    private static void obey(AtomicReference<ActorSystem> current) {
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                .lines()
+                .forEach(address -> cut(Objects.requireNonNull(current.get()), address));
+        Runtime.getRuntime().halt(0); // the test is over
+    }
+
+    /** Drops all messages to and from that node. */
+    @SuppressWarnings("deprecation") // Artery offers no other way
+    private static void cut(ActorSystem system, String address) {
+        var transport = ((ClusterActorRefProvider) ((ExtendedActorSystem) system).provider()).transport();
+        transport.managementCommand(new ThrottlerTransportAdapter.SetThrottle(
+                AddressFromURIString.parse(address),
+                ThrottlerTransportAdapter.bothDirection(),
+                ThrottlerTransportAdapter.blackholeThrottleMode()));
+    }
+}

@@ -1,0 +1,33 @@
+package io.actd.pekko;
+
+import com.typesafe.config.ConfigFactory;
+import org.apache.pekko.actor.ActorSystem;
+
+/** Starts actor systems that share a store, all on this machine. */
+final class TestActorSystems {
+    private TestActorSystems() {}
+
+    /** @param more settings of Pekko or actd, in HOCON */
+    static ActorSystem start(String endpoints, String more) {
+        var config = """
+                actd { endpoints = ["%s"], session-timeout = 5s, join.name = orders }
+                pekko {
+                  loglevel = WARNING
+                  stdout-loglevel = OFF
+                  fail-mixed-versions = off # pekko-discovery stays as it is with -Dpekko.version
+                  cluster { gossip-interval = 200 ms, leader-actions-interval = 200 ms }
+                  actor.provider = cluster
+                  actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 2 }
+                  remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                  cluster.jmx.multi-mbeans-in-same-jvm = on
+                  cluster.shutdown-after-unsuccessful-join-seed-nodes = off
+                  coordinated-shutdown.exit-jvm = off
+                }
+                """.formatted(endpoints.replace(",", "\",\""));
+        return ActorSystem.create(
+                "orders",
+                ConfigFactory.parseString(more)
+                        .withFallback(ConfigFactory.parseString(config))
+                        .withFallback(ConfigFactory.load()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.actd.grpc;
+
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.http.HttpEndpoints;
+import io.actd.grpc.rpc.GrpcHandler;
+import io.actd.grpc.rpc.GrpcResponses;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends each request to the gRPC or to the HTTP side, by its content type.
+ *
+ * <p>Answers whatever happens: the connections expect no failure of their handler.
+ */
+final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+    private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
+
+    private final GrpcHandler calls;
+    private final HttpEndpoints pages;
+    private final Materializer materializer;
+
+    private final TrafficType traffic;
+
+    RequestRouter(GrpcHandler calls, HttpEndpoints pages, Materializer materializer, TrafficType traffic) {
+        this.traffic = traffic;
+        this.calls = calls;
+        this.pages = pages;
+        this.materializer = materializer;
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> apply(HttpRequest request) {
+        try {
+            return route(request);
+        } catch (RuntimeException | StackOverflowError e) {
+            return CompletableFuture.completedFuture(broken(e));
+        }
+    }
+
+    private CompletionStage<HttpResponse> route(HttpRequest request) {
+        var scalaRequest = (org.apache.pekko.http.scaladsl.model.HttpRequest) request;
+        if (traffic == TrafficType.HTTP) return pages.handle(request).exceptionally(RequestRouter::broken);
+        if (isGrpc(request)) return calls.handle(scalaRequest);
+        if (traffic == TrafficType.GRPC) {
+            request.discardEntityBytes(materializer);
+            return CompletableFuture.completedFuture(HttpResponse.create()
+                    .withStatus(StatusCodes.NOT_FOUND)
+                    .withEntity("only gRPC is served here; for HTTP see --listen-client-http-urls\n"));
+        }
+        boolean post = request.method().equals(HttpMethods.POST);
+        // Without TLS all of HTTP/2 is for gRPC (spec wire.md §9).
+        boolean secure = request.getAttribute(AttributeKeys.sslSession).isPresent();
+        if (isHttp2(request) && (!secure || (post && calls.knows(scalaRequest)))) {
+            var type = request.entity().getContentType();
+            var text = "invalid gRPC request content-type \"" + type + "\"";
+            request.discardEntityBytes(materializer);
+            var rejected = GrpcResponses.failed(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text))
+                    .withStatus(415);
+            // etcd sends no body. A person who tries the bare address is told what to do.
+            return CompletableFuture.completedFuture(
+                    request.getUri().path().equals("/")
+                            ? rejected.withEntity(
+                                    "without TLS, HTTP/2 serves only gRPC; use HTTP/1.1 for JSON, /health and /metrics\n")
+                            : rejected);
+        }
+        return pages.handle(request).exceptionally(RequestRouter::broken);
+    }
+
+    /** {@code application/grpc} or {@code application/grpc+proto}, over HTTP/2 only: HTTP/1 has no trailers to end with. */
+    private static boolean isGrpc(HttpRequest request) {
+        var type = request.entity().getContentType().mediaType();
+        return type.mainType().equals("application")
+                && (type.subType().equals("grpc") || type.subType().equals("grpc+proto"))
+                && isHttp2(request);
+    }
+
+    private static boolean isHttp2(HttpRequest request) {
+        return request.protocol().value().equals("HTTP/2.0");
+    }
+
+    private static HttpResponse broken(Throwable failure) {
+        log.error("a request could not be answered", failure);
+        return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
+    }
+}

@@ -1,9 +1,0 @@
-package io.actd.grpc;
-
-/** The kinds of traffic that a client port serves (spec operations.md §7.1). */
-public enum Traffic {
-    ALL,
-    GRPC,
-    /** The JSON gateway, health and metrics. */
-    HTTP
-}

@@ -1,0 +1,75 @@
+package io.actd.grpc.audit;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** One line of the audit log while it is written. */
+final class AuditRecord implements Closeable {
+    /** Beyond this length a line records only changes: a request may have thousands of keys of a megabyte each. */
+    private static final int MAX_BYTES = 16 << 10;
+
+    private static final int MAX_TEXT_BYTES = 1 << 10;
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    final JsonGenerator json;
+
+    AuditRecord() throws IOException {
+        json = FACTORY.createGenerator(bytes);
+    }
+
+    /** True if no more details should be added. */
+    boolean isLong() {
+        return bytes.size() + json.getOutputBuffered() > MAX_BYTES;
+    }
+
+    void writeTo(AuditSink sink) throws IOException {
+        json.flush();
+        bytes.write('\n');
+        sink.write(bytes.toByteArray(), bytes.size());
+    }
+
+    void field(String name, String text) throws IOException {
+        json.writeFieldName(name);
+        text(ByteString.copyFromUtf8(text));
+    }
+
+    /**
+     * Writes UTF-8 as a string, and other bytes as {@code {"base64":"…"}}. Either is truncated to 1 KiB and then carries the
+     * SHA-256 of the whole value.
+     */
+    void text(ByteString text) throws IOException {
+        int end = Math.min(text.size(), MAX_TEXT_BYTES);
+        boolean truncated = end < text.size();
+        if (text.isValidUtf8()) {
+            while (truncated && (text.byteAt(end) & 0xc0) == 0x80) end--; // within a character
+            var shown = truncated ? text.substring(0, end).concat(ByteString.copyFromUtf8("…" + sha256(text))) : text;
+            json.writeUTF8String(shown.toByteArray(), 0, shown.size());
+        } else {
+            json.writeStartObject();
+            json.writeBinaryField("base64", text.substring(0, end).toByteArray());
+            if (truncated) json.writeStringField("sha256", sha256(text));
+            json.writeEndObject();
+        }
+    }
+
+    private static String sha256(ByteString text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.toByteArray()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        json.close();
+    }
+}

@@ -1,0 +1,155 @@
+package io.actd.grpc.audit;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.actd.protocol.api.RequestOp;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which fields of a message type the audit log records, and how. It never records a field that is not named here: no values, no
+ * passwords, no tokens, and no field that a later version of etcd may add.
+ */
+final class AuditedFields {
+    private static final Set<String> SHOWN = Set.of(
+            // which keys
+            "key",
+            "range_end",
+            "lease",
+            "revision",
+            "start_revision",
+            "physical",
+            "compare",
+            "success",
+            "failure",
+            "request_range",
+            "request_put",
+            "request_delete_range",
+            "request_txn",
+            "create_request",
+            "leader",
+            // which lease, user, role, member or alarm
+            "ID",
+            "TTL",
+            "keys",
+            "name",
+            "user",
+            "role",
+            "perm",
+            "permType",
+            "options",
+            "no_password",
+            "peerURLs",
+            "isLearner",
+            "memberID",
+            "targetID",
+            "alarm",
+            "action",
+            "version");
+
+    private static final ByteString LAST = ByteString.copyFrom(new byte[] {-1});
+
+    private record Field(
+            FieldDescriptor descriptor, @Nullable AuditedFields nested) {}
+
+    private final List<Field> fields = new ArrayList<>();
+
+    static AuditedFields of(Descriptor type) {
+        return of(type, new HashMap<>());
+    }
+
+    /** A transaction may hold transactions. */
+    private static AuditedFields of(Descriptor type, Map<Descriptor, AuditedFields> known) {
+        var before = known.get(type);
+        if (before != null) return before;
+        var shape = new AuditedFields();
+        known.put(type, shape);
+        for (var field : type.getFields()) {
+            if (!SHOWN.contains(field.getName())) continue;
+            boolean nests = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+            shape.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
+        }
+        return shape;
+    }
+
+    /** Adds the message as JSON without default values, and tells {@code keys} which keys it names. */
+    void write(Message message, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+        line.json.writeStartObject();
+        for (var field : fields) {
+            var descriptor = field.descriptor;
+            if (!isSet(message, descriptor)) continue;
+            line.json.writeFieldName(descriptor.getName());
+            if (descriptor.isRepeated()) list((List<?>) message.getField(descriptor), field, line, keys);
+            else value(message.getField(descriptor), field, line, keys);
+        }
+        line.json.writeEndObject();
+        if (keys.wanted()) look(message, keys);
+    }
+
+    private static boolean isSet(Message message, FieldDescriptor field) {
+        if (field.isRepeated()) return message.getRepeatedFieldCount(field) > 0;
+        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) return message.hasField(field);
+        return !message.getField(field).equals(field.getDefaultValue());
+    }
+
+    /** Of a list that makes the line long, only the changes are shown; the filter looks at everything. */
+    private static void list(List<?> elements, Field field, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+        line.json.writeStartArray();
+        boolean whole = true;
+        for (Object element : elements) {
+            if (!line.isLong() || isChange(element)) {
+                value(element, field, line, keys);
+                continue;
+            }
+            whole = false;
+            if (!keys.wanted()) continue;
+            try (var discarded = new AuditRecord()) {
+                value(element, field, discarded, keys);
+            }
+        }
+        if (!whole) line.json.writeString("…");
+        line.json.writeEndArray();
+    }
+
+    private static boolean isChange(Object element) {
+        return element instanceof RequestOp op && op.getRequestCase() != RequestOp.RequestCase.REQUEST_RANGE;
+    }
+
+    private static void value(Object value, Field field, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+        switch (value) {
+            case ByteString bytes -> line.text(bytes);
+            case Message message when field.nested != null -> field.nested.write(message, line, keys);
+            case Long number -> line.json.writeNumber(Long.toUnsignedString(number));
+            case Integer number -> line.json.writeNumber(number);
+            case Boolean bool -> line.json.writeBoolean(bool);
+            default -> line.text(ByteString.copyFromUtf8(value.toString()));
+        }
+    }
+
+    /** Tells the filter the keys in a request. A lock or an election has its keys below its name. */
+    private void look(Message message, KeyFilter.Scan keys) {
+        var key = ByteString.EMPTY;
+        var rangeEnd = ByteString.EMPTY;
+        for (var field : fields) {
+            if (field.descriptor.getJavaType() != FieldDescriptor.JavaType.BYTE_STRING) continue;
+            var bytes = (ByteString) message.getField(field.descriptor);
+            switch (field.descriptor.getName()) {
+                case "key" -> key = bytes;
+                case "name" -> {
+                    key = bytes;
+                    rangeEnd = bytes.concat(LAST);
+                }
+                case "range_end" -> rangeEnd = bytes;
+                default -> {}
+            }
+        }
+        if (!key.isEmpty()) keys.saw(key, rangeEnd);
+    }
+}

@@ -1,0 +1,162 @@
+package io.actd.grpc.auth;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.Permission;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.persistence.state.AuthChecks;
+import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.AuthState;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the user behind a call, and checks the request against the rights of that user. Costs nothing while auth is off. */
+public final class AccessControl {
+    /** A check of rights; null means that the request is allowed. */
+    @FunctionalInterface
+    public interface Check extends Function<AuthChecks, @Nullable EtcdError> {}
+
+    private final ReadApi member;
+    private final AuthConfig config;
+
+    public AccessControl(ReadApi member, AuthConfig config) {
+        this.member = member;
+        this.config = config;
+    }
+
+    /** The identity of the caller; null if its token is not valid here and now (spec A-19). */
+    public @Nullable AuthInfo who(Caller caller) {
+        var auth = member.state().auth();
+        if (!auth.enabled()) return AuthInfo.NOBODY;
+        var token = caller.token();
+        if (token != null) return who(token, auth);
+        var tls = caller.tls();
+        var name = config.certificates() && tls != null ? CommonName.of(tls) : null;
+        return name == null ? AuthInfo.NOBODY : new AuthInfo(name, auth.revision());
+    }
+
+    private @Nullable AuthInfo who(String token, AuthState auth) {
+        return switch (config.tokens()) {
+            case TokenProvider.Simple simple -> {
+                var user = member.state().tokens().use(token, simple.life());
+                yield user == null ? null : new AuthInfo(user, auth.revision());
+            }
+            case JwtTokenProvider signed -> signed.check(token);
+            case TokenProvider.None none -> null;
+        };
+    }
+
+    /**
+     * The authenticated user, else the common name in the client's certificate; null without either, or if the token is not
+     * valid.
+     */
+    public @Nullable String name(Caller caller) {
+        var who = who(caller);
+        if (who != null && !who.user().isEmpty()) return who.user();
+        var tls = caller.tls();
+        return who == null || tls == null ? null : CommonName.of(tls);
+    }
+
+    /** Why the caller may not make the request now; null if it may. */
+    public @Nullable EtcdError refusal(Caller caller, Check check) {
+        if (!member.state().auth().enabled()) return null;
+        var who = who(caller);
+        return who == null
+                ? EtcdError.INVALID_AUTH_TOKEN
+                : check.apply(member.state().checks(who));
+    }
+
+    /** Why the caller lacks the permission; null if it has it. */
+    public @Nullable EtcdError admit(Caller caller, Permission permission) {
+        return switch (permission) {
+            case ROOT -> refusal(caller, AuthChecks::root);
+            case USER -> refusal(caller, AuthChecks::user);
+            case ANYBODY, CHECKED_LATER -> null;
+        };
+    }
+
+    /** True if the caller may not make the request; the call has then been answered with the refusal. */
+    public boolean refuses(UnaryCall call, Check check) {
+        var refusal = refusal(call.caller(), check);
+        if (refusal != null) call.refuse(refusal);
+        return refusal != null;
+    }
+
+    /**
+     * Reads if the caller has the right to. If users or rights changed during the read, it checks and reads again (spec A-24).
+     */
+    public Outcome read(Caller caller, Check check, Supplier<Outcome> read) {
+        while (true) {
+            var before = member.state().auth();
+            var refusal = refusal(caller, check);
+            if (refusal != null) return Outcome.refused(refusal);
+            var outcome = read.get();
+            if (member.state().auth() == before) return outcome;
+        }
+    }
+
+    /** Passes on the identity of the caller, or answers that its token is not valid. */
+    public void identify(Caller caller, ResponseCallback reply, Consumer<AuthInfo> then) {
+        var who = who(caller);
+        if (who != null) {
+            then.accept(who);
+            return;
+        }
+        Runnable known = () -> {
+            var late = who(caller);
+            if (late != null) then.accept(late);
+            else reply.done(Outcome.refused(EtcdError.INVALID_AUTH_TOKEN));
+        };
+        onceKnown(caller, known, refusal -> reply.done(Outcome.refused(refusal)));
+    }
+
+    /** Goes on as soon as this member knows the caller's token: another member may have issued it a moment ago. */
+    public void onceKnown(Caller caller, Runnable then, Consumer<EtcdError> refused) {
+        if (!isFromElsewhere(caller)) {
+            then.run();
+            return;
+        }
+        member.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                then.run();
+            }
+
+            @Override
+            public void refused(EtcdError refusal) {
+                refused.accept(refusal);
+            }
+        });
+    }
+
+    /** Whether the token may come from a member that has applied more than this one. */
+    public boolean isFromElsewhere(Caller caller) {
+        var token = caller.token();
+        var auth = member.state().auth();
+        if (token == null || !auth.enabled()) return false;
+        return switch (config.tokens()) {
+            case TokenProvider.Simple simple -> isFromLaterLogin(token);
+            case JwtTokenProvider signed -> {
+                var who = signed.check(token);
+                yield who != null && Long.compareUnsigned(who.authRevision(), auth.revision()) > 0;
+            }
+            case TokenProvider.None none -> false;
+        };
+    }
+
+    /** A simple token ends with the log index of its login. */
+    private boolean isFromLaterLogin(String token) {
+        try {
+            long index = Long.parseUnsignedLong(token, token.lastIndexOf('.') + 1, token.length(), 10);
+            return Long.compareUnsigned(index, member.state().appliedIndex()) > 0;
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.actd.grpc.call;
+
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import java.io.Serial;
+import java.lang.ref.Cleaner;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.stream.BackpressureTimeoutException;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * A large answer that is complete and waits until its client takes it. Until then its bytes count as held memory, because a
+ * client that does not read can leave many answers waiting.
+ */
+public final class BufferedResponse implements Iterator<ByteString> {
+    /** Shorter answers go to their connection whole, which counts them if they have to wait. */
+    public static final int LEAST_BYTES = 32 << 10;
+
+    /** There is no memory for the answer. */
+    public static final class NoRoom extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private NoRoom() {
+            super("no room for an answer", null, false, false);
+        }
+    }
+
+    /** Of a strict response: frees its memory. The connection runs it when it has sent, dropped or counted the bytes. */
+    public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
+
+    private final ByteString first;
+    private final ByteString last;
+    private int taken;
+
+    private BufferedResponse(byte[] bytes) {
+        // The connection asks for the last byte when it has sent the others. That byte is copied, so the array is free
+        // then.
+        this.last = ByteString.fromArray(bytes, bytes.length - 1, 1);
+        this.first = ByteString.fromArrayUnsafe(bytes, 0, bytes.length - 1);
+    }
+
+    /**
+     * Throws {@link NoRoom}.
+     *
+     * @param bytes more than {@link #LEAST_BYTES}; not to be changed any more
+     * @param replies what answers may hold
+     */
+    public static Source<ByteString, NotUsed> of(byte[] bytes, MemoryBudgets.Share replies) {
+        var answer = new BufferedResponse(bytes);
+        var held = hold(answer, bytes.length, replies);
+        return Source.fromIterator(() -> answer)
+                .watchTermination((none, ended) -> {
+                    // Scala's whenComplete would wake a thread of the common pool.
+                    ended.whenCompleteAsync((done, failure) -> held.clean(), Runnable::run);
+                    return none;
+                })
+                .backpressureTimeout(IncrementalResponse.PATIENCE)
+                .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
+    }
+
+    /** Holds memory for a strict response, and returns the value of its {@link #RELEASE} attribute. Throws {@link NoRoom}. */
+    public static Runnable hold(int bytes, MemoryBudgets.Share replies) {
+        return new Runnable() {
+            private final Cleaner.Cleanable held = hold(this, bytes, replies);
+
+            @Override
+            public void run() {
+                held.clean();
+            }
+        };
+    }
+
+    private static Cleaner.Cleanable hold(Object owner, long bytes, MemoryBudgets.Share replies) {
+        if (!replies.tryTake(bytes)) throw new NoRoom();
+        return IncrementalResponse.FORGOTTEN.register(owner, () -> replies.free(bytes));
+    }
+
+    @Override
+    public boolean hasNext() {
+        return taken < 2;
+    }
+
+    @Override
+    public ByteString next() {
+        return switch (taken++) {
+            case 0 -> first;
+            case 1 -> last;
+            default -> throw new NoSuchElementException();
+        };
+    }
+}

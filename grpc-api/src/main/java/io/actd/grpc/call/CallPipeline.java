@@ -1,0 +1,132 @@
+package io.actd.grpc.call;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.RequestChecks;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.TxnRequest;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of every call, in this order: it is counted, let in or refused, served by its method, and counted again. */
+public final class CallPipeline {
+    /** Heap that a waiting call takes besides the bytes of its request. */
+    private static final long CALL_BYTES = 768;
+    /** The same for each operation of a txn. */
+    private static final long OPERATION_BYTES = 150;
+
+    private final ReadApi member;
+    private final BiFunction<Caller, Permission, @Nullable EtcdError> rights;
+    private final ApiMetrics metrics;
+    private final SharedKillSwitch ending = KillSwitches.shared("api-streams");
+    private final BlockingCalls longCalls;
+    private final Duration electionTimeout;
+    private final @Nullable Auditor audit;
+
+    /**
+     * @param rights identifies the caller; null if it has the permission
+     * @param electionTimeout period of the checks of spec W-29
+     * @param audit null if calls are not written down
+     */
+    public CallPipeline(
+            ReadApi member,
+            BiFunction<Caller, Permission, @Nullable EtcdError> rights,
+            ApiMetrics metrics,
+            ActorSystem<?> system,
+            Duration electionTimeout,
+            @Nullable Auditor audit) {
+        this.audit = audit;
+        this.member = member;
+        this.rights = rights;
+        this.metrics = metrics;
+        this.longCalls = new BlockingCalls(member, system, electionTimeout);
+        this.electionTimeout = electionTimeout;
+    }
+
+    /** Never throws; the answer comes now or later, on any thread. */
+    public <Q extends Message> UnaryCall serve(
+            RpcMethod.Unary<Q> method, Q request, Caller caller, ResponseWriter answer) {
+        var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
+        var audited = audit == null ? null : audit.begin(method.descriptor(), request, caller);
+        var call = new UnaryCall(method, caller, answer, longCalls, audited, memory);
+        if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request))
+            call.finish(null, new RpcException(EtcdError.TOO_MANY_REQUESTS));
+        else if (audit == null || audit.room().isDone()) serve(method, request, call);
+        else audit.room().thenRunAsync(() -> serve(method, request, call), member.blockingExecutor());
+        return call;
+    }
+
+    private static long heapBytes(Message request) {
+        int operations = request instanceof TxnRequest txn ? RequestChecks.operations(txn) : 0;
+        return CALL_BYTES + request.getSerializedSize() + operations * OPERATION_BYTES;
+    }
+
+    /** An overloaded member still reports its status. */
+    private static boolean isStatus(RpcMethod method, Message request) {
+        return method.tellsHowTheMemberIs() && request.getSerializedSize() == 0;
+    }
+
+    private <Q extends Message> void serve(RpcMethod.Unary<Q> method, Q request, UnaryCall call) {
+        var caller = call.caller();
+        try {
+            method.counters().received(request.getSerializedSize());
+            metrics.clientRequest(false, caller.apiVersion());
+            var refusal = refusal(method, caller);
+            if (refusal == null) method.body().serve(request, call).whenComplete(call::finish);
+            else call.finish(null, new RpcException(refusal));
+        } catch (RuntimeException | StackOverflowError e) {
+            call.finish(null, e);
+        }
+    }
+
+    /**
+     * The answers to a stream of requests; every failure among them is an {@link RpcException}. Throws one if the call is
+     * refused before it begins (spec O-3).
+     */
+    public <Q extends Message> Source<StreamMessage, NotUsed> serve(
+            RpcMethod.Streaming<Q> method, Source<Q, NotUsed> requests, Caller caller) {
+        var counters = method.counters();
+        long mark = counters.started();
+        metrics.clientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
+        var refusal = refusal(method, caller);
+        if (refusal != null) {
+            counters.handled(refusal.code(), mark);
+            throw new RpcException(refusal);
+        }
+        var audited = audit == null
+                ? null
+                : new AuditedStream(
+                        audit, method.descriptor(), caller, caller.memory(MemoryBudgets.Budget.CALLS, member.memory()));
+        var counted = (audited == null ? requests : requests.mapAsync(1, audited::received)).map(request -> {
+            counters.received(request.getSerializedSize());
+            return request;
+        });
+        return method.body()
+                .serve(counted, caller)
+                .via(ending.flow())
+                .via(new StreamLifecycle(counters, mark, caller, electionTimeout, member, audited));
+    }
+
+    /** Ends all streams and all calls that wait without limit (spec W-33). */
+    public void stop() {
+        ending.abort(new RpcException(EtcdError.STOPPED));
+        longCalls.stop();
+    }
+
+    /** Steps 2 to 4 of spec O-1, then identity and permission. */
+    private @Nullable EtcdError refusal(RpcMethod method, Caller caller) {
+        if (method.requires().voter() && member.isLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
+        if (member.state().isCorrupt() && !method.tellsHowTheMemberIs()) return EtcdError.STORE_CORRUPT;
+        if (!caller.apiVersionIsUtf8()) return EtcdError.INVALID_CLIENT_API_VERSION;
+        if (caller.requireLeader() && !member.status().hasLeader()) return EtcdError.NO_LEADER; // spec MD-2
+        return rights.apply(caller, method.requires().value());
+    }
+}

@@ -1,0 +1,54 @@
+package io.actd.grpc.call;
+
+import io.actd.persistence.backend.BackendClosedException;
+import io.actd.persistence.mvcc.ReadCompactedException;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.RequestException;
+import java.io.Serial;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
+public final class RpcException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1L;
+
+    private static final Logger log = LoggerFactory.getLogger(RpcException.class);
+
+    private final transient GrpcStatus status;
+
+    public RpcException(GrpcStatus status) {
+        super(status.message(), null, false, false);
+        this.status = status;
+    }
+
+    public RpcException(EtcdError refusal) {
+        this(GrpcStatus.of(refusal));
+    }
+
+    /** Throws the error, if there is one. */
+    public static void check(@Nullable EtcdError refusal) {
+        if (refusal != null) throw new RpcException(refusal);
+    }
+
+    /** The status that a client gets for a failure. If the failure is unexpected, the log gets its cause. */
+    public static RpcException of(Throwable failure) {
+        return switch (failure) {
+            case RpcException known -> known;
+            case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
+            case RequestException rejected -> new RpcException(rejected.refusal());
+            case ReadCompactedException overtaken -> new RpcException(EtcdError.COMPACTED);
+            case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
+            default -> {
+                log.error("a call could not be answered", failure);
+                yield new RpcException(GrpcStatus.unexpected(failure));
+            }
+        };
+    }
+
+    public GrpcStatus status() {
+        return status;
+    }
+}

@@ -1,0 +1,129 @@
+package io.actd.grpc.call;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last stage of every stream of answers. It counts the answers and how the call ended. It ends the call when its deadline has
+ * passed, when the answers come from a corrupt store, or when the client asked for a leader and three checks in a row found none
+ * (spec W-29).
+ */
+final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMessage>> {
+    static final int CHECKS_WITHOUT_LEADER = 3;
+    private static final String LEADER = "leader";
+    private static final String DEADLINE = "deadline";
+
+    private final Inlet<StreamMessage> in = Inlet.create("StreamLifecycle.in");
+    private final Outlet<StreamMessage> out = Outlet.create("StreamLifecycle.out");
+    private final FlowShape<StreamMessage, StreamMessage> shape = FlowShape.of(in, out);
+    private final ApiMetrics.Rpc counters;
+    private final long mark;
+    private final Caller caller;
+    private final Duration leaderChecks;
+    private final ReadApi member;
+    private final @Nullable AuditedStream audited;
+
+    /**
+     * @param leaderChecks their period, if the caller asks for a leader
+     * @param audited null if the call is not written down
+     */
+    StreamLifecycle(
+            ApiMetrics.Rpc counters,
+            long mark,
+            Caller caller,
+            Duration leaderChecks,
+            ReadApi member,
+            @Nullable AuditedStream audited) {
+        this.audited = audited;
+        this.counters = counters;
+        this.mark = mark;
+        this.caller = caller;
+        this.leaderChecks = leaderChecks;
+        this.member = member;
+    }
+
+    @Override
+    public FlowShape<StreamMessage, StreamMessage> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends TimerGraphStageLogic {
+        private int checksWithoutLeader;
+        private GrpcStatus status = GrpcStatus.CLIENT_LEFT; // unless something else happens
+
+        Logic() {
+            super(shape);
+            var handler = new AbstractInOutHandler() {
+                @Override
+                public void onPush() {
+                    var response = grab(in);
+                    if (member.state().isCorrupt()) {
+                        fail(new RpcException(EtcdError.STORE_CORRUPT));
+                        return;
+                    }
+                    counters.sent(response.sizeBytes());
+                    if (audited != null && response instanceof StreamMessage.Whole whole) audited.sent(whole.message());
+                    push(out, response);
+                }
+
+                @Override
+                public void onPull() {
+                    pull(in);
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    status = GrpcStatus.OK;
+                    completeStage();
+                }
+
+                @Override
+                public void onUpstreamFailure(Throwable failure) {
+                    fail(RpcException.of(failure));
+                }
+            };
+            setHandler(in, handler);
+            setHandler(out, handler);
+        }
+
+        @Override
+        public void preStart() {
+            if (caller.requireLeader()) scheduleAtFixedRate(LEADER, leaderChecks, leaderChecks);
+            if (caller.deadlineNanos() != 0) scheduleOnce(DEADLINE, caller.patience());
+        }
+
+        @Override
+        public void onTimer(Object key) {
+            if (key.equals(DEADLINE)) fail(new RpcException(EtcdError.DEADLINE_EXCEEDED));
+            else if (member.status().hasLeader()) checksWithoutLeader = 0;
+            else if (++checksWithoutLeader >= CHECKS_WITHOUT_LEADER) fail(new RpcException(EtcdError.NO_LEADER));
+        }
+
+        private void fail(RpcException failure) {
+            status = failure.status();
+            failStage(failure);
+        }
+
+        @Override
+        public void postStop() {
+            counters.handled(status.code(), mark);
+            if (audited != null) audited.ended(status);
+        }
+    }
+}

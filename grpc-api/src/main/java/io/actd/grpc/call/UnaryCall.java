@@ -1,0 +1,232 @@
+package io.actd.grpc.call;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.state.DeferredResponse;
+import io.actd.persistence.state.ResponseReader;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.RequestException;
+import io.grpc.Context;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context of a unary call. A service method either returns a stage of its own, or returns {@link #response} and completes that
+ * through this object, for example by passing it to an actor as its {@link ResponseCallback}. The first outcome counts, on any thread.
+ *
+ * <p>A deadline sets no timer: the member answers everything within T (spec OP-61), and clients watch their own deadlines. This
+ * class only suppresses answers that come too late. {@link #mayWait} changes that.
+ */
+public final class UnaryCall implements ResponseCallback {
+    static final Context.Key<UnaryCall> KEY = Context.key("call");
+
+    /** The rest of a response that is too large for memory, and what frees its memory if it is not sent. */
+    private record Attached(ResponseSource response, Runnable discard) {}
+
+    private final CompletableFuture<Message> response = new CompletableFuture<>();
+    private final RpcMethod.Unary<?> method;
+    private final Caller caller;
+    private final ResponseWriter answer;
+    private final Auditor.@Nullable Entry audited;
+    private final BlockingCalls longCalls;
+    private final MemoryBudgets.Reservation requestMemory;
+    private final CompletableFuture<GrpcStatus> ended = new CompletableFuture<>();
+    private final long mark;
+    /** Null if the call is not traced. */
+    private final ApiMetrics.@Nullable Trace trace;
+
+    private volatile @Nullable Attached attached;
+
+    /** The refusal to send if there is no memory for the answer. */
+    private EtcdError noRoom = EtcdError.TOO_MANY_REQUESTS;
+
+    /**
+     * @param audited null if the call is not written down
+     * @param requestMemory closed when the call no longer needs its request
+     */
+    UnaryCall(
+            RpcMethod.Unary<?> method,
+            Caller caller,
+            ResponseWriter answer,
+            BlockingCalls longCalls,
+            Auditor.@Nullable Entry audited,
+            MemoryBudgets.Reservation requestMemory) {
+        this.requestMemory = requestMemory;
+        this.audited = audited;
+        this.method = method;
+        this.caller = caller;
+        this.answer = answer;
+        this.longCalls = longCalls;
+        this.mark = method.counters().started();
+        this.trace = method.counters().trace(caller.traceParent());
+    }
+
+    /** The call whose service method is running on this thread. */
+    public static UnaryCall current() {
+        return Objects.requireNonNull(KEY.get(), "not within a unary method");
+    }
+
+    /** Completed by {@link #ok}, {@link #refuse} and their like. A response that is read while it is sent has no key-values here. */
+    @SuppressWarnings("unchecked") // the actors respond with the type that belongs to the request
+    public <R extends Message> CompletionStage<R> response() {
+        return (CompletionStage<R>) response;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    /** The answer may take any time. From now on the call fails if its client leaves, or as {@link BlockingCalls} says. */
+    public void mayWait(Runnable onFailure) {
+        requestMemory.close(); // the service limits such calls itself
+        ended.thenAccept(status -> {
+            if (!status.equals(GrpcStatus.OK)) onFailure.run();
+        });
+        answer.whenAbandoned(() -> abort(GrpcStatus.CLIENT_LEFT));
+        longCalls.watch(this, ended);
+    }
+
+    /** The call has proposed a command with this request id. */
+    public void proposed(long requestId) {
+        if (trace != null) trace.proposed(requestId);
+    }
+
+    @Override
+    public void done(Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Ok ok -> ok(ok.response());
+            case Outcome.Refused refused -> refuse(refused.refusal());
+        }
+    }
+
+    /**
+     * Returns the reply for a write. Its response is read from the store on {@code encoding} if it is small, else while it is sent.
+     * If that fails, the client receives {@link EtcdError#RESPONSE_DROPPED}: any other error would deny that the write was applied.
+     */
+    public ResponseCallback writeReply(ReadApi member, Executor encoding) {
+        noRoom = EtcdError.RESPONSE_DROPPED;
+        return new ResponseCallback() {
+            @Override
+            public void done(Outcome outcome) {
+                UnaryCall.this.done(outcome);
+            }
+
+            @Override
+            public Runnable prepare(DeferredResponse response) {
+                if (response.isSmall()) {
+                    // It needs no reservation, so that the unread responses of other clients cannot make it fail.
+                    var reader = response.open(MemoryBudgets.unlimited());
+                    return () -> encoding.execute(() -> sendWhole(reader));
+                }
+                try {
+                    var reader = response.open(caller.memory(MemoryBudgets.Budget.REPLIES, member.memory()));
+                    return () -> encoding.execute(() -> sendInParts(reader, member));
+                } catch (RequestException noMemory) {
+                    return () -> refuse(EtcdError.RESPONSE_DROPPED);
+                }
+            }
+        };
+    }
+
+    private void sendWhole(ResponseReader reader) {
+        try (reader) {
+            ok(reader.readAll());
+        } catch (RuntimeException e) {
+            broken(ResponseSource.dropped(e));
+        }
+    }
+
+    private void sendInParts(ResponseReader reader, ReadApi member) {
+        requestMemory.close();
+        ok(reader.skeleton(), new ResponseSource(() -> reader, member.listExecutor(), true), reader::close);
+    }
+
+    public void ok(Message message) {
+        response.complete(message);
+    }
+
+    /**
+     * Answers a read with a response that is read from the store while it is sent.
+     *
+     * @param empty the default instance of the response's type
+     * @param open begins to read
+     */
+    public void ok(Message empty, Supplier<ResponseReader> open, ReadApi member) {
+        var memory = requestMemory;
+        // The request may wait long for its executor. Once it is open, the reader accounts for it.
+        Supplier<ResponseReader> opening = () -> {
+            try (memory) {
+                return open.get();
+            }
+        };
+        ok(empty, new ResponseSource(opening, member.listExecutor(), false), memory::close);
+    }
+
+    private void ok(Message head, ResponseSource streamed, Runnable discard) {
+        IncrementalResponse.FORGOTTEN.register(streamed, discard);
+        attached = new Attached(streamed, discard);
+        if (!response.complete(head)) discard.run();
+    }
+
+    public void refuse(EtcdError refusal) {
+        broken(new RpcException(refusal));
+    }
+
+    /** Fails with the status of an {@link RpcException}, or with an internal error if the failure is unexpected. */
+    public void broken(Throwable failure) {
+        response.completeExceptionally(failure);
+    }
+
+    /** Sends the outcome of the service method. */
+    void finish(@Nullable Message message, @Nullable Throwable failure) {
+        var large = attached;
+        attached = null;
+        if (large == null || message == null) requestMemory.close();
+        if (message == null) {
+            abort(RpcException.of(Objects.requireNonNull(failure)).status());
+            return;
+        }
+        if (caller.stoppedWaiting()) abort(EtcdError.DEADLINE_EXCEEDED);
+        if (large == null) send(message);
+        else if (answer.ok(large.response()))
+            ended(GrpcStatus.OK, large.response().write() ? message : null);
+        else large.discard().run();
+    }
+
+    private void send(Message message) {
+        try {
+            if (answer.ok(message)) {
+                method.counters().sent(message.getSerializedSize());
+                ended(GrpcStatus.OK, message);
+            }
+        } catch (BufferedResponse.NoRoom e) {
+            abort(noRoom);
+        } catch (RuntimeException e) {
+            abort(RpcException.of(e).status());
+        }
+    }
+
+    /** Fails the call at once. The service may still be working on the request, so it keeps its memory. */
+    public void abort(EtcdError refusal) {
+        abort(GrpcStatus.of(refusal));
+    }
+
+    private void abort(GrpcStatus status) {
+        if (answer.failed(status)) ended(status, null);
+    }
+
+    private void ended(GrpcStatus status, @Nullable Message message) {
+        method.counters().handled(status.code(), mark);
+        if (trace != null) trace.ended(status.code());
+        if (audited != null) audited.ended(status, message);
+        ended.complete(status);
+    }
+}

@@ -1,0 +1,67 @@
+package io.actd.grpc.concurrency;
+
+import com.google.protobuf.ByteString;
+import io.actd.actors.watch.WatchHub;
+import io.actd.actors.watch.WatchResponseSink;
+import io.actd.actors.watch.WatchStream;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import io.actd.protocol.api.WatchResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A watch that waits until one of a few keys is deleted. */
+final class DeletionWatch implements WatchResponseSink {
+    private final CompletableFuture<ActorRef<WatchStream.Command>> stream = new CompletableFuture<>();
+    private final CompletableFuture<Done> over = new CompletableFuture<>();
+    private final BooleanSupplier allThere;
+
+    /**
+     * Watches from now on, and looks once whether the keys are still there. A watch from an earlier revision would read all changes
+     * since then: with thousands of callers that begin to wait while others write, this took minutes.
+     */
+    DeletionWatch(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allThere) {
+        this.allThere = allThere;
+        for (var key : keys) {
+            var create = WatchCreateRequest.newBuilder().setKey(key).addFilters(WatchCreateRequest.FilterType.NOPUT);
+            var request = WatchRequest.newBuilder().setCreateRequest(create).build();
+            tell(new WatchStream.Request(request, () -> {}));
+        }
+        hub.tell(new WatchHub.Open(this, stream));
+    }
+
+    private void tell(WatchStream.Command command) {
+        stream.thenAccept(opened -> opened.tell(command));
+    }
+
+    /** Completed when a key was deleted, or may have been: the caller then looks which keys are there. */
+    CompletableFuture<Done> over() {
+        return over;
+    }
+
+    void close() {
+        tell(WatchStream.Closed.INSTANCE);
+    }
+
+    @Override
+    public void send(List<WatchResponse> responses) {
+        tell(WatchStream.Delivered.INSTANCE);
+        for (var response : responses) {
+            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !allThere.getAsBoolean());
+            if (!deleted && !response.getCanceled()) continue;
+            close();
+            if (WaitQueues.isRejected(response))
+                over.completeExceptionally(WaitQueues.failure(response.getCancelReason()));
+            else over.complete(Done.getInstance());
+        }
+    }
+
+    @Override
+    public void fail(EtcdError refusal) {
+        over.completeExceptionally(WaitQueues.failure("lost watcher waiting for delete"));
+    }
+}

@@ -1,0 +1,261 @@
+package io.actd.grpc.concurrency;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.actd.actors.api.ProposalApi;
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.watch.WatchApi;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.grpc.service.Proposer;
+import io.actd.persistence.mvcc.KeyRange;
+import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.RequestChecks;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.Compare;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.DeleteRangeResponse;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrantResponse;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RangeResponse;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.protocol.api.WatchResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The requests that locks and elections make to the member on behalf of their callers. Every refusal reaches the client as
+ * UNKNOWN with its own text, except an expired deadline (spec E0.6). Code that goes on with the answer to a write runs in
+ * the applier, and must not block.
+ */
+public final class WaitQueues {
+    private static final int MOST_OPS = 128;
+
+    /** Life of a lease that the server grants itself (spec LK-2). */
+    private static final long LEASE_SECONDS = 60;
+
+    private final ReadApi member;
+    private final ProposalApi proposals;
+    private final WatchApi watches;
+    private final Proposer proposer;
+    private final AccessControl access;
+    private final OpenCallBudget budget;
+
+    public WaitQueues(
+            ReadApi member,
+            ProposalApi proposals,
+            WatchApi watches,
+            Proposer proposer,
+            AccessControl access,
+            OpenCallBudget budget) {
+        this.member = member;
+        this.proposals = proposals;
+        this.watches = watches;
+        this.proposer = proposer;
+        this.access = access;
+        this.budget = budget;
+    }
+
+    ReadApi member() {
+        return member;
+    }
+
+    WatchApi watches() {
+        return watches;
+    }
+
+    OpenCallBudget budget() {
+        return budget;
+    }
+
+    /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and goes on. */
+    static boolean isRejected(WatchResponse response) {
+        return response.getCanceled() && response.getCompactRevision() == 0;
+    }
+
+    /** All keys below a name, also those of other origin (spec LK-10). */
+    static KeyRange all(ByteString name) {
+        return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
+    }
+
+    /** Spec LK-1. */
+    static ByteString key(ByteString name, long lease) {
+        return all(name).key().concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
+    }
+
+    private static RpcException failure(EtcdError refusal) {
+        return refusal == EtcdError.DEADLINE_EXCEEDED ? new RpcException(refusal) : failure(refusal.text());
+    }
+
+    static RpcException failure(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.UNKNOWN, text));
+    }
+
+    /** The given lease, or a new lease if it is 0. */
+    CompletionStage<Long> lease(long lease, Caller caller) {
+        if (lease != 0) return CompletableFuture.completedStage(lease);
+        var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+        return propose(proposer.leaseGrant(grant), caller, LeaseGrantResponse.class)
+                .thenApply(LeaseGrantResponse::getID);
+    }
+
+    CompletionStage<TxnResponse> txn(TxnRequest.Builder txn, Caller caller) {
+        var command = proposer.command().setTxn(txn).build();
+        var refusal = RequestChecks.check(command.getTxn(), MOST_OPS);
+        return refusal == null
+                ? propose(command, caller, TxnResponse.class)
+                : CompletableFuture.failedStage(failure(refusal));
+    }
+
+    CompletionStage<DeleteRangeResponse> delete(ByteString key, Caller caller) {
+        var command = proposer.command()
+                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+                .build();
+        var refusal = RequestChecks.check(command.getDeleteRange());
+        return refusal == null
+                ? propose(command, caller, DeleteRangeResponse.class)
+                : CompletableFuture.failedStage(failure(refusal));
+    }
+
+    /**
+     * A transaction that does something only while the key exists and was created at that revision; 0: while the key is absent.
+     */
+    static TxnRequest.Builder ifCreatedAt(long revision, ByteString key) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(key)
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setCreateRevision(revision));
+    }
+
+    static RequestOp put(ByteString key, ByteString value, long lease) {
+        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease);
+        return RequestOp.newBuilder().setRequestPut(put).build();
+    }
+
+    static RequestOp delete(ByteString key) {
+        return RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
+                .build();
+    }
+
+    private <R extends Message> CompletableFuture<R> propose(
+            InternalRaftRequest command, Caller caller, Class<R> response) {
+        var answer = new CompletableFuture<R>();
+        ResponseCallback reply = outcome -> settle(answer, () -> response.cast(ok(outcome)));
+        if (!proposer.refusedForSpace(command, reply)) proposer.propose(command, caller, reply);
+        return answer;
+    }
+
+    /** The user behind the call. Ask at once: the token may expire while the caller waits. */
+    CompletionStage<String> user(Caller caller) {
+        var user = new CompletableFuture<String>();
+        ResponseCallback refused = outcome -> settle(user, () -> ok(outcome).toString());
+        access.identify(caller, refused, who -> user.complete(who.user()));
+        return user;
+    }
+
+    /** Deletes the key of a caller that left, if the caller still has the right to; else the key goes with its lease. */
+    void giveUp(ByteString key, long createRevision, String user) {
+        var header = RequestHeader.newBuilder()
+                .setID(proposals.nextRequestId())
+                .setUsername(user)
+                .setAuthRevision(now(user).authRevision());
+        var txn = ifCreatedAt(createRevision, key).addSuccess(delete(key));
+        var command = InternalRaftRequest.newBuilder().setHeader(header).setTxn(txn);
+        proposals.propose(Command.of(command.build()), outcome -> {});
+    }
+
+    private AuthInfo now(String user) {
+        return user.isEmpty()
+                ? AuthInfo.NOBODY
+                : new AuthInfo(user, member.state().auth().revision());
+    }
+
+    /** The present pair of the key; an empty answer if there is none. */
+    CompletionStage<RangeResponse> get(ByteString key, String user) {
+        var range = RangeRequest.newBuilder().setKey(key).build();
+        return fresh(() -> {
+            var refusal = member.state().checks(now(user)).check(range);
+            if (refusal != null) throw failure(refusal);
+            if (member.state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
+            return read(key);
+        });
+    }
+
+    /** The oldest pair below the name (spec EL-5); an empty answer if there is none. */
+    CompletionStage<RangeResponse> first(ByteString name, Caller caller) {
+        var all = all(name);
+        var range = RangeRequest.newBuilder()
+                .setKey(all.key())
+                .setRangeEnd(all.end())
+                .build();
+        return fresh(() ->
+                (RangeResponse) ok(access.read(caller, checks -> checks.check(range), () -> Outcome.ok(first(all)))));
+    }
+
+    private RangeResponse first(KeyRange all) {
+        while (true) {
+            var store = member.state().store();
+            long revision = store.revision();
+            var key = store.createdFirst(all);
+            if (key == null) {
+                return RangeResponse.newBuilder()
+                        .setHeader(member.header(revision))
+                        .build();
+            }
+            var response = read(key);
+            if (response.getKvsCount() > 0) return response; // else it was deleted meanwhile
+        }
+    }
+
+    private RangeResponse read(ByteString key) {
+        return (RangeResponse)
+                ok(member.state().range(RangeRequest.newBuilder().setKey(key).build()));
+    }
+
+    private static Message ok(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Ok ok -> ok.response();
+            case Outcome.Refused refused -> throw failure(refused.refusal());
+        };
+    }
+
+    private <R> CompletionStage<R> fresh(Supplier<R> read) {
+        var answer = new CompletableFuture<R>();
+        member.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                member.blockingExecutor().execute(() -> settle(answer, read));
+            }
+
+            @Override
+            public void refused(EtcdError refusal) {
+                answer.completeExceptionally(failure(refusal));
+            }
+        });
+        return answer;
+    }
+
+    private static <R> void settle(CompletableFuture<R> answer, Supplier<R> value) {
+        try {
+            answer.complete(value.get());
+        } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+        }
+    }
+}

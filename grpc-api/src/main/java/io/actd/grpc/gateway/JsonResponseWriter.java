@@ -1,0 +1,52 @@
+package io.actd.grpc.gateway;
+
+import com.google.protobuf.Message;
+import io.actd.grpc.call.BufferedResponse;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.PendingResponse;
+import io.actd.grpc.call.ResponseSource;
+import io.actd.grpc.call.ResponseWriter;
+import io.actd.persistence.environment.MemoryBudgets;
+import java.util.function.BiConsumer;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The answer of a unary call as JSON: the very future that the connection waits for. */
+final class JsonResponseWriter extends PendingResponse<HttpResponse> implements ResponseWriter {
+    private final boolean trailers;
+    private final MemoryBudgets.Share replies;
+    private final BiConsumer<ResponseSource, JsonResponseWriter> streams;
+
+    /**
+     * @param trailers the client takes headers behind the answer, too
+     * @param replies what answers may hold
+     * @param streams completes the answer with a streamed response
+     */
+    JsonResponseWriter(
+            boolean trailers, MemoryBudgets.Share replies, BiConsumer<ResponseSource, JsonResponseWriter> streams) {
+        this.trailers = trailers;
+        this.replies = replies;
+        this.streams = streams;
+    }
+
+    @Override
+    public boolean ok(Message response) {
+        if (isDone()) return false;
+        byte[] json = JsonWriter.message(response);
+        return complete(
+                json.length > BufferedResponse.LEAST_BYTES
+                        ? JsonResponses.ok(BufferedResponse.of(json, replies))
+                        : JsonResponses.ok(json, trailers));
+    }
+
+    @Override
+    public boolean ok(ResponseSource response) {
+        if (isDone()) return false;
+        streams.accept(response, this);
+        return true;
+    }
+
+    @Override
+    public boolean failed(GrpcStatus status) {
+        return complete(JsonResponses.failed(status, trailers));
+    }
+}

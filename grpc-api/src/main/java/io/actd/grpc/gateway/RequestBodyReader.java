@@ -1,0 +1,153 @@
+package io.actd.grpc.gateway;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.limit.RequestBuffer;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.Graph;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.SourceShape;
+import org.apache.pekko.stream.javadsl.JsonFraming;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reads messages from the bodies of requests, up to a length. Fails with {@link RpcException}.
+ *
+ * @param maxBytes largest message taken, as gRPC counts it
+ * @param memory counts bodies that come in pieces
+ * @param patience how long all pieces may take to come
+ */
+record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, Materializer materializer) {
+    /** What a client sends wrongly is no error of this server. */
+    private static final Attributes NO_LOG =
+            Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
+
+    /** How many times longer a message may be in JSON: base64, names, numbers in full. */
+    private static final int JSON_OVERHEAD = 4;
+
+    private int maxJsonBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, (long) JSON_OVERHEAD * maxBytes);
+    }
+
+    CompletionStage<ByteString> whole(HttpRequest request, Caller caller) {
+        if (request.entity() instanceof HttpEntity.Strict strict
+                && strict.getData().length() <= maxJsonBytes()) {
+            return CompletableFuture.completedFuture(strict.getData());
+        }
+        var whole = new Whole(maxJsonBytes(), caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
+        return request.entity()
+                .getDataBytes()
+                .completionTimeout(patience)
+                .runForeach(whole::add, materializer)
+                .handle((done, failure) -> {
+                    var bytes = whole.buffer.bytes();
+                    whole.buffer.clear();
+                    if (failure instanceof TimeoutException) throw new RpcException(EtcdError.DEADLINE_EXCEEDED);
+                    if (failure != null) throw new RpcException(GrpcStatus.CLIENT_LEFT);
+                    if (whole.length > maxJsonBytes()) {
+                        throw tooLarge("actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
+                    }
+                    if (whole.refused) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                    return bytes;
+                });
+    }
+
+    /**
+     * A body that comes in pieces. After a refusal the rest is still read for a while and thrown away: else the HTTP/2 stream
+     * would be reset before its client has read the answer.
+     */
+    private static final class Whole {
+        private static final long MAX_DISCARDED_BYTES = 16L << 20;
+
+        private final int maxBytes;
+        private final RequestBuffer buffer;
+        private long length;
+        private boolean refused;
+
+        private Whole(int maxBytes, MemoryBudgets.Share held) {
+            this.maxBytes = maxBytes;
+            this.buffer = new RequestBuffer(held);
+        }
+
+        private void add(ByteString more) {
+            length += more.length();
+            if (length > maxBytes + MAX_DISCARDED_BYTES) throw new IllegalStateException("endless");
+            buffer.add(more);
+            refused = refused || length > maxBytes || !buffer.tryReserve(0);
+            if (refused) buffer.clear();
+        }
+    }
+
+    private static RpcException tooLarge(String text) {
+        return new RpcException(new GrpcStatus(GrpcStatus.RESOURCE_EXHAUSTED, text));
+    }
+
+    <Q extends Message> Q message(ByteString json, Parser<Q> parser) {
+        var message = JsonReader.read(json.toArrayUnsafe(), parser);
+        int bytes = message.getSerializedSize();
+        if (bytes > maxBytes) {
+            throw tooLarge("grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")");
+        }
+        return message;
+    }
+
+    /**
+     * The messages of a body, value by value. A value that can not be read ends them without an error (spec wire.md §8.3). They fail if
+     * there is no memory for an incomplete value.
+     */
+    <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
+        var buffered = new Buffered(
+                caller.memory(MemoryBudgets.Budget.REQUESTS, memory).reserve());
+        return body.map(buffered::add)
+                .via(JsonFraming.objectScanner(maxJsonBytes()))
+                .map(json -> message(buffered.remove(json), parser))
+                .watchTermination((unused, ended) -> {
+                    ended.whenCompleteAsync((done, failure) -> buffered.memory.close(), Runnable::run);
+                    return NotUsed.getInstance();
+                })
+                .addAttributes(NO_LOG)
+                .recoverWithRetries(
+                        1,
+                        new PFBuilder<Throwable, Graph<SourceShape<Q>, NotUsed>>()
+                                .match(Throwable.class, failure -> !buffered.rejected, failure -> Source.empty())
+                                .build());
+    }
+
+    /** Counts the bytes in the buffer of a JSON scanner. */
+    private static final class Buffered {
+        private final MemoryBudgets.Reservation memory;
+        private int lastChunkBytes;
+        private boolean rejected;
+
+        private Buffered(MemoryBudgets.Reservation memory) {
+            this.memory = memory;
+        }
+
+        private ByteString add(ByteString chunk) {
+            lastChunkBytes = chunk.length();
+            rejected = !memory.tryResize(memory.bytes() + lastChunkBytes);
+            if (rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+            return chunk;
+        }
+
+        /** The scanner takes a chunk only when it has no complete value, so what follows a value is part of the last chunk. */
+        private ByteString remove(ByteString value) {
+            memory.tryResize(Math.clamp(memory.bytes() - value.length(), 0, lastChunkBytes));
+            return value;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.actd.grpc.http;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.protocol.api.AlarmType;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Query;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code /health}: alarms, then the leader, a read and the client ports; the first that fails is the reason (spec OP-71, OP-72).
+ * With {@code serializable=true} it is a liveness probe, which passes without a leader and so without client ports.
+ */
+final class HealthEndpoint {
+    static final String NOT_SERVING = "not accepting client connections";
+
+    private static final Logger log = LoggerFactory.getLogger(HealthEndpoint.class);
+
+    private final ReadApi member;
+    private final ApiMetrics metrics;
+    private final BooleanSupplier serving;
+    private final HealthReads reads;
+
+    HealthEndpoint(ReadApi member, ApiMetrics metrics, BooleanSupplier serving) {
+        this.member = member;
+        this.metrics = metrics;
+        this.serving = serving;
+        this.reads = new HealthReads(member);
+    }
+
+    CompletionStage<HttpResponse> get(Query query) {
+        boolean serializable = query.get("serializable").filter("true"::equals).isPresent();
+        var alarm = alarm(QueryParameters.all(query, "exclude"));
+        if (!alarm.isEmpty()) return CompletableFuture.completedFuture(answer(alarm));
+        if (!serializable && !member.status().hasLeader()) {
+            return CompletableFuture.completedFuture(answer("RAFT NO LEADER"));
+        }
+        var read = serializable ? reads.serializable() : reads.linearizable();
+        return read.thenApply(error -> {
+            if (!error.isEmpty()) return answer("RANGE ERROR:" + error);
+            return answer(serializable || serving.getAsBoolean() ? "" : NOT_SERVING);
+        });
+    }
+
+    private String alarm(Set<String> excluded) {
+        if (member.state().isCorrupt()) return "ALARM " + AlarmType.CORRUPT;
+        for (var active : member.state().alarms().active(AlarmType.NONE)) {
+            var type = active.getAlarm();
+            if (type == AlarmType.UNRECOGNIZED) return "ALARM UNKNOWN";
+            if (!excluded.contains(type.name())) return "ALARM " + type.name();
+        }
+        return "";
+    }
+
+    private HttpResponse answer(String reason) {
+        metrics.healthServed(reason.isEmpty());
+        return body(reason);
+    }
+
+    /** @param reason empty if all is well */
+    static HttpResponse body(String reason) {
+        boolean healthy = reason.isEmpty();
+        var escaped = String.valueOf(JsonStringEncoder.getInstance().quoteAsString(reason));
+        // Both values are strings: clients compare them as such.
+        var body = "{\"health\":\"" + healthy + "\",\"reason\":\"" + escaped + "\"}";
+        if (healthy) return HttpResponses.text(200, body);
+        log.warn("/health error: {}", body);
+        return HttpResponses.plainText(503, body + "\n");
+    }
+}

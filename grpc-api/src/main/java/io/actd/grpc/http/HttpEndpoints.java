@@ -1,0 +1,133 @@
+package io.actd.grpc.http;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.grpc.auth.CommonName;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.gateway.Gateway;
+import io.actd.grpc.metrics.ApiMetrics;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.SslSessionInfo;
+import org.apache.pekko.stream.Materializer;
+import org.jspecify.annotations.Nullable;
+
+/** Everything on the client port that is not gRPC (spec operations.md §7.2). */
+public final class HttpEndpoints {
+    private static final String OPEN_API = "/openapi.json";
+    private static final String MISTAKEN =
+            "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
+
+    private final ReadApi member;
+    private final ApiConfig config;
+    private final Materializer materializer;
+    private final AccessRules access;
+    private final HealthEndpoint health;
+    private final ProbeEndpoints probes;
+    private final MetricsEndpoint metricsPage;
+    private final @Nullable Gateway gateway;
+    private final @Nullable String openApi;
+    private final boolean certificatesAreUsers;
+
+    /**
+     * @param gateway null if there is none
+     * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is false
+     */
+    public HttpEndpoints(
+            ReadApi member,
+            ApiConfig config,
+            ApiMetrics metrics,
+            Materializer materializer,
+            @Nullable Gateway gateway,
+            BooleanSupplier serving) {
+        this.gateway = gateway;
+        this.certificatesAreUsers = config.login().certificates();
+        this.openApi =
+                gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
+        this.member = member;
+        this.config = config;
+        this.materializer = materializer;
+        this.access = new AccessRules(config.corsOrigins(), config.hostWhitelist());
+        this.health = new HealthEndpoint(member, metrics, serving);
+        this.probes = new ProbeEndpoints(member, metrics, serving);
+        this.metricsPage = new MetricsEndpoint(metrics);
+    }
+
+    /** The answer of {@code /health} and the probes while there is no member yet. */
+    public static HttpResponse starting(String reason) {
+        return HealthEndpoint.body(reason);
+    }
+
+    /** Never fails for what a client sent. */
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        if (!access.answersTo(request)) return now(request, AccessRules.misdirected(request));
+        if (isMistaken(request)) return now(request, HttpResponses.plainText(400, MISTAKEN));
+        if (request.method().equals(HttpMethods.OPTIONS)) {
+            return now(request, access.withCors(request, HttpResponse.create()));
+        }
+        return answer(request).thenApply(response -> access.withCors(request, response));
+    }
+
+    /** Whether the client may expect that its certificate makes it a user, as it does over gRPC (spec wire.md §8.6). */
+    private boolean isMistaken(HttpRequest request) {
+        if (gateway == null || !certificatesAreUsers || !member.state().auth().enabled()) return false;
+        return RequestTarget.of(request).path().startsWith("/v3/")
+                && request.getAttribute(AttributeKeys.sslSession)
+                        .map(SslSessionInfo::getSession)
+                        .map(CommonName::of)
+                        .filter(name -> !name.isEmpty())
+                        .isPresent();
+    }
+
+    private CompletionStage<HttpResponse> answer(HttpRequest request) {
+        var target = RequestTarget.of(request);
+        var elsewhere = target.elsewhere(gateway != null);
+        boolean reader =
+                request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
+        if (elsewhere != null) return now(request, HttpResponses.moved(elsewhere, reader));
+        if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
+        request.discardEntityBytes(materializer);
+        return page(request, target.path());
+    }
+
+    private CompletionStage<HttpResponse> page(HttpRequest request, String path) {
+        boolean known =
+                switch (path) {
+                    case "/health", "/version", "/metrics", "/debug/vars" -> true;
+                    case OPEN_API -> openApi != null;
+                    default -> probes.serves(path);
+                };
+        if (!known) return now(HttpResponses.notFound());
+        if (path.equals("/metrics")) return now(metricsPage.get(request));
+        if (!request.method().equals(HttpMethods.GET)) return now(HttpResponses.onlyGet());
+        return switch (path) {
+            case "/health" -> health.get(request.getUri().query());
+            case "/version" -> now(version());
+            case "/debug/vars" -> now(DebugVarsEndpoint.get());
+            case OPEN_API -> now(HttpResponses.json(String.valueOf(openApi)));
+            default -> probes.get(path, request.getUri().query());
+        };
+    }
+
+    private HttpResponse version() {
+        var cluster = member.state().members().clusterVersion();
+        var storage = member.state().members().storageVersion();
+        return HttpResponses.json("{\"etcdserver\":\"" + config.serverVersion()
+                + "\",\"etcdcluster\":\"" + (cluster == null ? "not_decided" : cluster)
+                + "\",\"storage\":\"" + (storage == null ? "unknown" : storage) + "\"}");
+    }
+
+    private CompletionStage<HttpResponse> now(HttpRequest request, HttpResponse response) {
+        request.discardEntityBytes(materializer);
+        return now(response);
+    }
+
+    private static CompletionStage<HttpResponse> now(HttpResponse response) {
+        return CompletableFuture.completedFuture(response);
+    }
+}

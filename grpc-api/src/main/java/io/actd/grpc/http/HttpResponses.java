@@ -1,0 +1,81 @@
+package io.actd.grpc.http;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** Makes the answers the pages have in common. */
+final class HttpResponses {
+    static final ContentType JSON_UTF8 = type("application", "json", "charset", "utf-8");
+
+    private static final HttpHeader NO_SNIFFING = RawHeader.create("X-Content-Type-Options", "nosniff");
+    private static final ContentType TEXT = type("text", "plain", "charset", "utf-8");
+    private static final ContentType HTML = type("text", "html", "charset", "utf-8");
+
+    private HttpResponses() {}
+
+    /** Written as given: pekko-http writes charsets in capitals, and some clients compare. */
+    static ContentType type(String main, String sub, String... parameters) {
+        Map<String, String> named = new LinkedHashMap<>();
+        for (int i = 0; i < parameters.length; i += 2) named.put(parameters[i], parameters[i + 1]);
+        return MediaTypes.customBinary(main, sub, true, named, false).toContentType();
+    }
+
+    static HttpResponse text(int status, String body) {
+        return HttpResponse.create().withStatus(status).withEntity(entity(TEXT, body));
+    }
+
+    private static org.apache.pekko.http.javadsl.model.HttpEntity.Strict entity(ContentType type, String body) {
+        return HttpEntities.create(type, body.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+    }
+
+    /** Plain text that browsers must not interpret as another type. */
+    static HttpResponse plainText(int status, String body) {
+        return text(status, body).addHeader(NO_SNIFFING);
+    }
+
+    static HttpResponse json(String body) {
+        return json(ContentTypes.APPLICATION_JSON, body);
+    }
+
+    static HttpResponse json(ContentType type, String body) {
+        return HttpResponse.create().withEntity(entity(type, body));
+    }
+
+    static HttpResponse notFound() {
+        return plainText(404, "404 page not found\n");
+    }
+
+    /** Spec OP-70. */
+    static HttpResponse onlyGet() {
+        return plainText(StatusCodes.METHOD_NOT_ALLOWED.intValue(), "Method Not Allowed\n")
+                .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
+    }
+
+    /** A redirect; a person who reads the page gets a link, too. */
+    static HttpResponse moved(String location, boolean reader) {
+        var moved = HttpResponse.create()
+                .withStatus(StatusCodes.TEMPORARY_REDIRECT)
+                .addHeader(RawHeader.create("Location", location));
+        return reader
+                ? moved.withEntity(entity(HTML, "<a href=\"" + escaped(location) + "\">Temporary Redirect</a>.\n\n"))
+                : moved;
+    }
+
+    /** In HTML, with the names that Go uses. */
+    private static String escaped(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&#34;")
+                .replace("'", "&#39;");
+    }
+}

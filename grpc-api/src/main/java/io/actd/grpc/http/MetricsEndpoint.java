@@ -1,0 +1,62 @@
+package io.actd.grpc.http;
+
+import io.actd.grpc.metrics.ApiMetrics;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.zip.GZIPOutputStream;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** {@code /metrics}: Prometheus text, or protobuf if the client asks for it; compressed if the client accepts that. */
+final class MetricsEndpoint {
+    private static final ContentType PROMETHEUS =
+            HttpResponses.type("text", "plain", "version", "0.0.4", "charset", "utf-8", "escaping", "underscores");
+
+    private static final ContentType PROTOBUF = HttpResponses.type(
+            "application",
+            "vnd.google.protobuf",
+            "proto",
+            "io.prometheus.client.MetricFamily",
+            "encoding",
+            "delimited",
+            "escaping",
+            "underscores");
+
+    private final ApiMetrics metrics;
+
+    MetricsEndpoint(ApiMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    HttpResponse get(HttpRequest request) {
+        boolean protobuf = accepts(request, "Accept", "io.prometheus.client.MetricFamily");
+        var type = protobuf ? PROTOBUF : PROMETHEUS;
+        var bytes = metrics.exposition(protobuf ? ApiMetrics.Format.PROTOBUF : ApiMetrics.Format.TEXT);
+        if (bytes == null) return HttpResponses.notFound();
+        boolean gzip = accepts(request, "Accept-Encoding", "gzip");
+        if (!gzip) return HttpResponse.create().withEntity(HttpEntities.create(type, bytes));
+        return HttpResponse.create()
+                .addHeader(RawHeader.create("Content-Encoding", "gzip"))
+                .withEntity(HttpEntities.create(type, compressed(bytes)));
+    }
+
+    private static boolean accepts(HttpRequest request, String header, String what) {
+        return request.getHeader(header)
+                .filter(said -> said.value().contains(what))
+                .isPresent();
+    }
+
+    private static byte[] compressed(byte[] bytes) {
+        var sink = new ByteArrayOutputStream(bytes.length / 4);
+        try (var gzip = new GZIPOutputStream(sink)) {
+            gzip.write(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory does not fail to be written", e);
+        }
+        return sink.toByteArray();
+    }
+}

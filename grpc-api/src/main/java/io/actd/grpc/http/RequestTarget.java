@@ -1,0 +1,61 @@
+package io.actd.grpc.http;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The target of a request. Over HTTP/1 it is as the client wrote it, not as pekko-http normalizes it.
+ *
+ * @param path decoded
+ * @param query with its question mark, empty if there is none
+ */
+record RequestTarget(String path, String query) {
+    private static final String OLD_GATEWAY = "/v3beta/";
+
+    static RequestTarget of(HttpRequest request) {
+        var raw = request.getHeader("raw-request-uri").map(HttpHeader::value).orElse("");
+        if (!raw.startsWith("/")) raw = request.getUri().getPathString() + query(request);
+        int mark = raw.indexOf('?');
+        var path = decoded(mark < 0 ? raw : raw.substring(0, mark));
+        if (path.startsWith(OLD_GATEWAY)) path = "/v3/" + path.substring(OLD_GATEWAY.length());
+        return new RequestTarget(path, mark < 0 ? "" : raw.substring(mark));
+    }
+
+    private static String query(HttpRequest request) {
+        return request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
+    }
+
+    private static String decoded(String path) {
+        return path.indexOf('%') < 0 ? path : URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+
+    /** Where to redirect the client if the path is not normalized, else null (spec wire.md §8.1). */
+    @Nullable
+    String elsewhere(boolean gateway) {
+        if (gateway && path.equals("/v3")) return "/v3/" + query;
+        if (!path.contains("//") && !path.contains("/.")) return null;
+        var segments = new ArrayDeque<String>();
+        for (var segment : List.of(path.split("/"))) {
+            if (segment.equals("..")) segments.pollLast();
+            else if (!segment.isEmpty() && !segment.equals(".")) segments.add(segment);
+        }
+        var tidy = "/" + String.join("/", segments);
+        if (path.endsWith("/") && tidy.length() > 1) tidy += "/";
+        return tidy.equals(path) ? null : encoded(tidy) + query;
+    }
+
+    private static String encoded(String path) {
+        try {
+            return new URI(null, null, path, null).toASCIIString();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("a path is one", e);
+        }
+    }
+}

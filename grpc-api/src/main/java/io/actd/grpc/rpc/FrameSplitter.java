@@ -1,0 +1,177 @@
+package io.actd.grpc.rpc;
+
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.limit.RequestBuffer;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.protocol.EtcdError;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts a request body into messages and lets only sound ones through, each as one uncompressed frame.
+ *
+ * <p>pekko-grpc's own decoder believes any announced length and inflates without limit; this stage protects it from both. A bad
+ * frame fails the outlet with {@link RpcException}. After that, and after downstream has cancelled, the body is still read for a
+ * while and thrown away, because some clients read no answer until they have sent their request.
+ */
+public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteString>> {
+    /** How much of a refused body is still taken before the stream is reset after all. */
+    private static final long MAX_DISCARDED_BYTES = 16L << 20;
+
+    private final Inlet<ByteString> in = Inlet.create("FrameSplitter.in");
+    private final Outlet<ByteString> out = Outlet.create("FrameSplitter.out");
+    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
+    private final String encoding;
+    private final int maxBytes;
+    private final long maxMessages;
+    private final MemoryBudgets.Share bodies;
+    private final Duration timeout;
+
+    /**
+     * @param encoding {@code identity} or {@code gzip}
+     * @param maxBytes largest message, as sent and inflated
+     * @param maxMessages 1 for a unary call
+     * @param bodies what requests may hold that have not come whole
+     * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a {@link TimeoutException}
+     */
+    public FrameSplitter(
+            String encoding, int maxBytes, long maxMessages, MemoryBudgets.Share bodies, Duration timeout) {
+        this.timeout = timeout;
+        this.bodies = bodies;
+        this.encoding = encoding;
+        this.maxBytes = maxBytes;
+        this.maxMessages = maxMessages;
+    }
+
+    @Override
+    public FlowShape<ByteString, ByteString> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends TimerGraphStageLogic {
+        private static final int UNKNOWN = -1;
+        private static final String TIMER = "timeout";
+
+        private final RequestBuffer pending = new RequestBuffer(bodies);
+        private int length = UNKNOWN; // of the frame at the head of pending, once its prefix is here
+        private long messages;
+        private boolean refused;
+        private long discarded;
+
+        /** A unary request is kept until the client has said that there is no more. */
+        private long deliveredBytes;
+
+        Logic() {
+            super(shape);
+            var handler = new AbstractInOutHandler() {
+                @Override
+                public void onPush() {
+                    take(grab(in));
+                }
+
+                @Override
+                public void onPull() {
+                    advance();
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    if (refused) completeStage();
+                    else if (isAvailable(out)) advance();
+                }
+
+                @Override
+                public void onDownstreamFinish(Throwable cause) {
+                    discardRest();
+                }
+            };
+            setHandler(in, handler);
+            setHandler(out, handler);
+        }
+
+        private void take(ByteString bytes) {
+            if (refused) {
+                discarded += bytes.length();
+                if (discarded > MAX_DISCARDED_BYTES) completeStage();
+                else pull(in);
+                return;
+            }
+            pending.add(bytes);
+            advance();
+        }
+
+        private void advance() {
+            try {
+                var frame = nextFrame();
+                // A message that arrives in one piece needs no memory here, so other clients cannot make it fail.
+                if (!pending.tryReserve(maxMessages == 1 ? deliveredBytes : 0))
+                    throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                if (frame != null) push(out, frame);
+                else if (!isClosed(in)) awaitMore();
+                else if (pending.bytes().isEmpty()) completeStage();
+                else throw FrameValidator.truncated();
+            } catch (RpcException failure) {
+                refuse(failure);
+            }
+        }
+
+        private void awaitMore() {
+            if ((maxMessages == 1 || !pending.bytes().isEmpty()) && !isTimerActive(TIMER)) scheduleOnce(TIMER, timeout);
+            pull(in);
+        }
+
+        @Override
+        public void onTimer(Object key) {
+            if (!refused) refuse(new TimeoutException());
+        }
+
+        private @Nullable ByteString nextFrame() {
+            if (messages == maxMessages && !pending.bytes().isEmpty()) throw FrameValidator.tooManyMessages();
+            if (length == UNKNOWN) {
+                if (pending.bytes().length() < FrameValidator.PREFIX_BYTES) return null;
+                length = (int) FrameValidator.checkedLength(pending.bytes(), maxBytes);
+            }
+            int frameBytes = FrameValidator.PREFIX_BYTES + length;
+            if (pending.bytes().length() < frameBytes) return null;
+            var bytes = pending.take(frameBytes);
+            length = UNKNOWN;
+            messages++;
+            if (maxMessages > 1) cancelTimer(TIMER);
+            var frame = FrameValidator.uncompressed(bytes, encoding, maxBytes);
+            deliveredBytes = frame.length();
+            return frame;
+        }
+
+        @Override
+        public void postStop() {
+            pending.clear();
+        }
+
+        private void refuse(Exception failure) {
+            fail(out, failure);
+            discardRest();
+        }
+
+        private void discardRest() {
+            refused = true;
+            pending.clear();
+            if (isClosed(in)) completeStage();
+            else if (!hasBeenPulled(in)) pull(in);
+        }
+    }
+}

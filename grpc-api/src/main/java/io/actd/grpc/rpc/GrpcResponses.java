@@ -1,0 +1,75 @@
+package io.actd.grpc.rpc;
+
+import com.google.common.escape.Escaper;
+import com.google.common.net.PercentEscaper;
+import io.actd.grpc.call.GrpcStatus;
+import io.actd.grpc.call.RpcException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import org.apache.pekko.http.scaladsl.model.HttpEntity.ChunkStreamPart;
+import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** The gRPC responses that pekko-grpc cannot marshal: errors before a handler runs, and messages that are encoded in parts. */
+public final class GrpcResponses {
+    public static final ContentType GRPC =
+            MediaTypes.applicationBinary("grpc", true).toContentType();
+
+    private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
+    private static final ChunkStreamPart GOOD_END = end(GrpcStatus.OK);
+
+    private GrpcResponses() {}
+
+    /** Frames, or parts of frames. */
+    static HttpResponse inParts(Source<ByteString, NotUsed> parts) {
+        return parts(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")));
+    }
+
+    /** Any parts between the headers and the final status, which tells why the stream ended. */
+    private static HttpResponse parts(Source<ChunkStreamPart, NotUsed> parts) {
+        Source<ChunkStreamPart, Object> all = parts.concatLazy(Source.single(GOOD_END))
+                .recover(new PFBuilder<Throwable, ChunkStreamPart>()
+                        .matchAny(failure -> end(RpcException.of(failure).status()))
+                        .build())
+                .mapMaterializedValue(none -> none);
+        return HttpResponse.create()
+                .withEntity(
+                        new HttpEntity.Chunked((org.apache.pekko.http.scaladsl.model.ContentType) GRPC, all.asScala()));
+    }
+
+    private static ChunkStreamPart end(GrpcStatus status) {
+        return (ChunkStreamPart)
+                org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart.createLast("", headers(status));
+    }
+
+    /** A status without a message: headers that end the stream. */
+    public static HttpResponse failed(GrpcStatus status) {
+        return HttpResponse.create()
+                .addHeaders(headers(status))
+                .withEntity(HttpEntities.create(GRPC, ByteString.emptyByteString()));
+    }
+
+    private static List<HttpHeader> headers(GrpcStatus status) {
+        var code = RawHeader.create("grpc-status", Integer.toString(status.code()));
+        return status.message().isEmpty()
+                ? List.of(code)
+                : List.of(code, RawHeader.create("grpc-message", percentEncoded(status.message())));
+    }
+
+    /** Printable ASCII but the percent sign goes as it is, any other byte of the UTF-8 form as {@code %XX}. */
+    public static String percentEncoded(String message) {
+        // The round trip replaces unpaired surrogates, which the escaper rejects.
+        return PERCENT_ENCODER.escape(StandardCharsets.UTF_8
+                .decode(StandardCharsets.UTF_8.encode(message))
+                .toString());
+    }
+}

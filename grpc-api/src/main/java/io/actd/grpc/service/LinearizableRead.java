@@ -1,0 +1,40 @@
+package io.actd.grpc.service;
+
+import io.actd.actors.api.ReadApi;
+import io.actd.actors.api.ReadTask;
+import io.actd.grpc.call.UnaryCall;
+import io.actd.protocol.EtcdError;
+
+/**
+ * Goes on with a call once everything committed before is applied here. If the leader changes meanwhile, the next one is asked,
+ * once: clients repeat a range that is refused for that reason, but not a login.
+ */
+record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implements ReadTask {
+    @Override
+    public void run() {
+        try {
+            then.run();
+        } catch (RuntimeException e) {
+            call.broken(e);
+        }
+    }
+
+    @Override
+    public void refused(EtcdError refusal) {
+        if (refusal != EtcdError.LEADER_CHANGED) {
+            call.refuse(refusal);
+            return;
+        }
+        member.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                LinearizableRead.this.run();
+            }
+
+            @Override
+            public void refused(EtcdError again) {
+                call.refuse(again);
+            }
+        });
+    }
+}

@@ -1,0 +1,73 @@
+package io.actd.grpc.stream;
+
+import io.actd.actors.api.LeaseApi;
+import io.actd.grpc.auth.AccessControl;
+import io.actd.grpc.call.Caller;
+import io.actd.grpc.call.RpcException;
+import io.actd.grpc.limit.OpenCallBudget;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseKeepAliveResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Serves LeaseKeepAlive streams. Thread-safe. */
+public final class KeepAliveStreams {
+    private final LeaseApi leases;
+    private final AccessControl access;
+    private final OpenCallBudget budget;
+
+    public KeepAliveStreams(LeaseApi leases, AccessControl access, OpenCallBudget budget) {
+        this.leases = leases;
+        this.access = access;
+        this.budget = budget;
+    }
+
+    /** The request, as soon as this member knows the caller. */
+    private <Q> CompletionStage<Q> onceKnown(Caller caller, Q request) {
+        var known = new CompletableFuture<Q>();
+        access.onceKnown(
+                caller, () -> known.complete(request), why -> known.completeExceptionally(new RpcException(why)));
+        return known;
+    }
+
+    /** One answer per request, in order, one at a time (spec L-10); the client's half-close ends the stream (L-15). */
+    public Source<LeaseKeepAliveResponse, NotUsed> open(Source<LeaseKeepAliveRequest, NotUsed> in, Caller caller) {
+        return in.statefulMap(
+                        () -> new KeepAliveStream(budget.openKeepAlive(caller), CompletableFuture.completedStage(null)),
+                        (stream, request) -> {
+                            // Not when the stream starts: Pekko logs a failure there as an error, which is slow.
+                            if (!stream.memory().growTo(OpenCallBudget.STREAM_BYTES))
+                                throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                            var response = onceKnown(caller, request.getID()).thenCompose(id -> renewed(id, caller));
+                            return Pair.create(new KeepAliveStream(stream.memory(), response), response);
+                        },
+                        stream -> {
+                            // A pending request keeps the stream in memory, also after the client has cancelled it.
+                            stream.lastResponse().whenComplete((response, failure) -> stream.memory()
+                                    .close());
+                            return Optional.empty();
+                        })
+                .mapAsync(1, response -> response);
+    }
+
+    private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
+
+    private CompletionStage<LeaseKeepAliveResponse> renewed(long leaseId, Caller caller) {
+        var refusal = access.refusal(caller, checks -> checks.writeAll(leaseId));
+        if (refusal != null) return CompletableFuture.failedFuture(new RpcException(refusal));
+        var answer = new CompletableFuture<LeaseKeepAliveResponse>();
+        leases.keepAlive(leaseId, outcome -> {
+            switch (outcome) {
+                case Outcome.Ok ok -> answer.complete((LeaseKeepAliveResponse) ok.response());
+                case Outcome.Refused refused -> answer.completeExceptionally(new RpcException(refused.refusal()));
+            }
+        });
+        return answer;
+    }
+}

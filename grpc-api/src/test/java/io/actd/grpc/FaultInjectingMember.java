@@ -1,0 +1,189 @@
+package io.actd.grpc;
+
+import io.actd.actors.api.MemberChange;
+import io.actd.actors.api.PeerConnections;
+import io.actd.actors.api.RaftStatus;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.ExitReason;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.watch.WatchHub;
+import io.actd.persistence.environment.MemoryBudgets;
+import io.actd.persistence.identity.DiskIdentity;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.StateMachine;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.ResponseHeader;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A real member that a test can make say that it has no leader, that it is another member of its cluster, or that it is behind.
+ */
+final class FaultInjectingMember implements MemberApi {
+    private final MemberApi member;
+    private volatile boolean leaderless;
+    private volatile long memberId;
+    private final AtomicReference<@Nullable Command> missing = new AtomicReference<>();
+    private final AtomicBoolean leaderChanges = new AtomicBoolean();
+
+    FaultInjectingMember(MemberApi member) {
+        this.member = member;
+        this.memberId = member.memberId();
+    }
+
+    void pretendToBe(long other) {
+        memberId = other;
+    }
+
+    /** This command seems to be applied elsewhere already; here it is before the next linearizable read. */
+    void misses(Command command) {
+        missing.set(command);
+    }
+
+    /** The leader seems to change during the next linearizable read. */
+    void changeLeader() {
+        leaderChanges.set(true);
+    }
+
+    void loseLeader(boolean lost) {
+        leaderless = lost;
+    }
+
+    @Override
+    public RaftStatus status() {
+        var status = member.status();
+        return leaderless ? new RaftStatus(status.role(), 0, status.term(), status.commitIndex()) : status;
+    }
+
+    @Override
+    public long nextRequestId() {
+        return member.nextRequestId();
+    }
+
+    @Override
+    public void propose(Command command, ResponseCallback reply) {
+        if (leaderless) reply.done(Outcome.refused(EtcdError.DEADLINE_EXCEEDED));
+        else member.propose(command, reply);
+    }
+
+    @Override
+    public void proposeInTerm(long term, Command command, ResponseCallback reply) {
+        member.proposeInTerm(term, command, reply);
+    }
+
+    @Override
+    public void linearizableRead(ReadTask task) {
+        if (leaderless) {
+            task.refused(EtcdError.TIMEOUT);
+            return;
+        }
+        if (leaderChanges.getAndSet(false)) {
+            task.refused(EtcdError.LEADER_CHANGED);
+            return;
+        }
+        var late = missing.getAndSet(null);
+        if (late == null) member.linearizableRead(task);
+        else member.propose(late, outcome -> member.linearizableRead(task));
+    }
+
+    @Override
+    public void changeMembers(MemberChange change, ResponseCallback reply) {
+        member.changeMembers(change, reply);
+    }
+
+    @Override
+    public void transferLeadership(long to, ResponseCallback reply) {
+        member.transferLeadership(to, reply);
+    }
+
+    @Override
+    public MemoryBudgets memory() {
+        return member.memory();
+    }
+
+    @Override
+    public PeerConnections connections() {
+        return member.connections();
+    }
+
+    @Override
+    public int pendingProposals() {
+        return member.pendingProposals();
+    }
+
+    @Override
+    public CompletionStage<ExitReason> ended() {
+        return member.ended();
+    }
+
+    @Override
+    public StateMachine state() {
+        return member.state();
+    }
+
+    @Override
+    public @Nullable Throwable failure() {
+        return null;
+    }
+
+    @Override
+    public long memberId() {
+        return memberId;
+    }
+
+    @Override
+    public long clusterId() {
+        return member.clusterId();
+    }
+
+    @Override
+    public DiskIdentity disk() {
+        return member.disk();
+    }
+
+    @Override
+    public ResponseHeader header(long revision) {
+        return member.header(revision);
+    }
+
+    @Override
+    public ActorRef<WatchHub.Command> watchHub() {
+        return member.watchHub();
+    }
+
+    @Override
+    public void keepAlive(long leaseId, ResponseCallback reply) {
+        member.keepAlive(leaseId, reply);
+    }
+
+    @Override
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
+        member.timeToLive(leaseId, keys, reply);
+    }
+
+    @Override
+    public void leases(ResponseCallback reply) {
+        member.leases(reply);
+    }
+
+    @Override
+    public Executor blockingExecutor() {
+        return member.blockingExecutor();
+    }
+
+    @Override
+    public void afterFlush(Runnable whenDone) {
+        member.afterFlush(whenDone);
+    }
+
+    @Override
+    public void afterCompaction(Runnable whenDone) {
+        member.afterCompaction(whenDone);
+    }
+}

@@ -1,0 +1,77 @@
+package io.actd.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.persistence.state.Command;
+import io.actd.protocol.api.InternalAuthenticateRequest;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.RequestHeader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client logs in at one member and calls another one, which has not applied the login yet. */
+class TokenOfOtherMemberTest {
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @Test
+    void watchWaitsUntilTheLoginIsKnown(@TempDir Path dir) throws Exception {
+        var pretending = new AtomicReference<@Nullable FaultInjectingMember>();
+        try (var server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
+            var behind = new FaultInjectingMember(api);
+            pretending.set(behind);
+            return behind;
+        })) {
+            var member = Objects.requireNonNull(pretending.get());
+            TestServer.await(
+                    "the cluster version is decided",
+                    () -> member.state().members().clusterVersion() != null);
+            ask(server, "/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}", "");
+            ask(server, "/v3/auth/role/add", "{\"name\":\"root\"}", "");
+            ask(server, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", "");
+            ask(server, "/v3/auth/enable", "{}", "");
+
+            // A login is not refused because the leader changes.
+            member.changeLeader();
+            ask(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
+
+            var login = InternalAuthenticateRequest.newBuilder().setName("root").setSimpleToken("later");
+            member.misses(Command.of(InternalRaftRequest.newBuilder()
+                    .setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
+                    .setAuthenticate(login)
+                    .build()));
+            var token = "later." + (member.state().appliedIndex() + 1);
+            var created = ask(server, "/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}", token);
+            assertTrue(created.contains("\"created\":true"), created);
+            assertFalse(created.contains("canceled"), created);
+        }
+    }
+
+    /** The first line of the answer. */
+    private String ask(TestServer server, String path, String body, String token) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                .header("Authorization", token)
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<Stream<String>> answer =
+                client.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).get(30, TimeUnit.SECONDS);
+        assertEquals(200, answer.statusCode(), path);
+        try (var lines = answer.body()) {
+            return lines.findFirst().orElseThrow();
+        }
+    }
+}

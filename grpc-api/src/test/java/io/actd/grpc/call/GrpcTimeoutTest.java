@@ -1,0 +1,36 @@
+package io.actd.grpc.call;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code grpc-timeout}, over gRPC and in JSON's headers. */
+class GrpcTimeoutTest {
+    @ParameterizedTest
+    @CsvSource({
+        "5S,5000000000",
+        "250m,250000000",
+        "7u,7000",
+        "9n,9",
+        "2M,120000000000",
+        "1H,3600000000000",
+        "5,-1",
+        "-1S,-1"
+    })
+    void timeouts(String text, long nanos) { // spec wire.md §8.5
+        assertEquals(nanos, Metadata.nanos(text));
+    }
+
+    /** Pekko's timers refuse 249 days, and with them the call. */
+    @Test
+    void longestTimeout_fitsATimer() {
+        var metadata = new Metadata();
+        assertTrue(metadata.addTimeout("99999999H"));
+        long days = metadata.caller(HttpRequest.create()).patience().toDays();
+        assertTrue(days > 90 && days < 248, days + " days");
+    }
+}

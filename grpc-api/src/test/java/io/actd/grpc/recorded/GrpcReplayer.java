@@ -1,0 +1,188 @@
+package io.actd.grpc.recorded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.actd.grpc.TestServer;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.grpc.metrics.ApiMetrics;
+import io.actd.protocol.api.Rpc;
+import io.actd.protocol.election.Elections;
+import io.actd.protocol.health.HealthOuterClass;
+import io.actd.protocol.lock.Locks;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** One scenario on a member of its own. */
+final class GrpcReplayer implements AutoCloseable {
+    private static final Map<String, ServiceDescriptor> SERVICES = new HashMap<>();
+
+    static {
+        Stream.of(
+                        Rpc.getDescriptor(),
+                        Locks.getDescriptor(),
+                        Elections.getDescriptor(),
+                        HealthOuterClass.getDescriptor())
+                .flatMap(file -> file.getServices().stream())
+                .forEach(service -> SERVICES.put(service.getFullName(), service));
+    }
+
+    private final JsonNode scenario;
+    private final Flags flags;
+    private final Path dir;
+    private final Certificates certificates;
+    private final Placeholders words = new Placeholders();
+    private final Map<String, String> tokens = new HashMap<>();
+    private final Map<String, OpenCall> open = new HashMap<>();
+    private TestServer server;
+
+    GrpcReplayer(JsonNode scenario) throws Exception {
+        this.scenario = scenario;
+        this.flags = new Flags(scenario.get("flags"));
+        this.dir = Files.createTempDirectory("recorded");
+        this.certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
+        this.server = start();
+    }
+
+    private TestServer start() throws Exception {
+        var config = ApiConfig.defaults("3.7.1").with(flags.login(), null);
+        var context = flags.has("cert-file") ? certificates.server(flags.has("client-cert-auth")) : null;
+        return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, context, "");
+    }
+
+    void play() throws Exception {
+        int number = 0;
+        for (var step : scenario.get("steps")) {
+            var where = "step " + ++number + " " + step;
+            if (text(step, "note").startsWith("[Q]")) {
+                // A fault of etcd that is not copied. If it concerns keys, the stores differ from here on.
+                if (step.has("quiet")) return;
+            } else if (step.has("open")) open.put(text(step, "open"), begin(step));
+            else if (step.has("rpc")) call(where, step);
+            else if (step.has("send")) open.get(text(step, "send")).send(request(step));
+            else if (step.has("expect")) expect(where, step);
+            else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).surprise(), where);
+            else if (step.has("cancel")) open.remove(text(step, "cancel")).cancel();
+            else if (step.has("wait_ms"))
+                TimeUnit.MILLISECONDS.sleep(step.get("wait_ms").asLong());
+            else if (step.has("restart")) restart();
+            else if (step.has("sign")) sign(step.get("sign"));
+            else fail("no such step: " + where);
+        }
+    }
+
+    private void restart() throws Exception {
+        server.close();
+        server = start();
+    }
+
+    /** As another member would. */
+    private void sign(JsonNode token) {
+        var life = Duration.ofSeconds(token.get("seconds").asLong());
+        var signed = Flags.tokens(text(token, "key"), true, life)
+                .issue(text(token, "username"), token.get("revision").asLong());
+        words.learn(text(token, "word"), signed);
+    }
+
+    private OpenCall begin(JsonNode step) throws Exception {
+        var name = text(step, "rpc").split("/", 2);
+        MethodDescriptor method = SERVICES.get(name[0]).findMethodByName(name[1]);
+        var call = new OpenCall(channel(step), method, metadata(step));
+        call.send(request(step));
+        return call;
+    }
+
+    private Channel channel(JsonNode step) throws Exception {
+        return flags.has("cert-file") ? certificates.channel(server.port(), text(step, "cert")) : server.channel();
+    }
+
+    private void call(String where, JsonNode step) throws Exception {
+        var call = begin(step);
+        call.halfClose();
+        ended(where, step, call);
+    }
+
+    private void ended(String where, JsonNode step, OpenCall call) throws Exception {
+        var status = call.end();
+        var answers = call.rest();
+        var said = status.getDescription() == null ? "" : status.getDescription();
+        assertEquals(
+                step.get("code").asInt() + " " + text(step, "message"),
+                status.getCode().value() + " " + said,
+                () -> where + "\nanswered " + answers + " because of " + status.getCause());
+        compare(where, recorded(step), answers);
+        if (text(step, "rpc").endsWith("/Authenticate") && status.isOk()) {
+            var token = answers.get(0).get("token").asText();
+            tokens.put(step.get("request").get("name").asText(), token);
+        }
+    }
+
+    private void expect(String where, JsonNode step) throws Exception {
+        var call = open.get(text(step, "expect"));
+        if (step.has("code")) ended(where, step, call);
+        else compare(where, recorded(step), call.next(recorded(step).size()));
+    }
+
+    private static JsonNode recorded(JsonNode step) {
+        if (step.has("answers")) return step.get("answers");
+        var one = JsonNodeFactory.instance.arrayNode();
+        if (step.has("answer")) one.add(step.get("answer"));
+        return one;
+    }
+
+    private void compare(String where, JsonNode recorded, JsonNode answers) {
+        if (recorded.toString().equals("\"{{any}}\"")) return;
+        if (!words.match(recorded, answers)) fail(where + "\nanswered " + answers);
+    }
+
+    private String request(JsonNode step) {
+        return words.fill(step.get("request").toString());
+    }
+
+    private Metadata metadata(JsonNode step) {
+        var metadata = new Metadata();
+        var user = text(step, "as");
+        if (step.has("token")) put(metadata, "token", text(step, "token"));
+        else if (!user.isEmpty()) put(metadata, "token", tokens.getOrDefault(user, "never logged in"));
+        if (step.has("metadata")) {
+            step.get("metadata").forEachEntry((name, value) -> put(metadata, name, value.asText()));
+        }
+        return metadata;
+    }
+
+    private void put(Metadata metadata, String name, String value) {
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), words.fill(value));
+    }
+
+    private static String text(JsonNode step, String field) {
+        return step.path(field).asText();
+    }
+
+    @Override
+    public void close() throws Exception {
+        open.values().forEach(OpenCall::cancel);
+        certificates.close();
+        server.close();
+        try (var files = Files.walk(dir)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) delete(file);
+        }
+    }
+
+    private static void delete(Path file) throws IOException {
+        Files.delete(file);
+    }
+}

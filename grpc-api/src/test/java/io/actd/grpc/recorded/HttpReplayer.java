@@ -1,0 +1,203 @@
+package io.actd.grpc.recorded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.actd.actors.api.MemberChange;
+import io.actd.grpc.Json;
+import io.actd.grpc.TestServer;
+import io.actd.grpc.metrics.ApiMetrics;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** One scenario of HTTP requests, on a member of its own. */
+final class HttpReplayer implements AutoCloseable {
+    /** How Go's JSON parser begins to complain: any text will do. */
+    private static final List<String> PARSER = List.of("proto:", "invalid character", "unexpected EOF");
+
+    private final JsonNode scenario;
+    private final Path dir = Files.createTempDirectory("recorded");
+    private final Placeholders words = new Placeholders();
+    private final Map<String, LineResponse> streams = new HashMap<>();
+    private final TestServer server;
+
+    private HttpReplayer(JsonNode scenario) throws Exception {
+        this.scenario = scenario;
+        var metrics = new ApiMetrics() {
+            @Override
+            public byte[] exposition(Format format) {
+                return "etcd_server_has_leader 1\n".getBytes(StandardCharsets.UTF_8);
+            }
+        };
+        var flags = new Flags(scenario.get("flags"));
+        this.server = TestServer.start(dir, flags.config(), metrics, 2L << 30, api -> api);
+        var self = server.member().state().members().all().getFirst();
+        words.learn("client_url", self.getClientURLs(0));
+        words.learn("peer_url", self.getPeerURLs(0));
+        TestServer.await(
+                "the cluster version is decided",
+                () -> server.member().state().members().clusterVersion() != null);
+    }
+
+    static void play(JsonNode scenario) throws Exception {
+        try (var player = new HttpReplayer(scenario)) {
+            player.play();
+        }
+    }
+
+    private void play() throws Exception {
+        int number = 0;
+        for (var step : scenario.get("steps")) {
+            var where = "step " + ++number + " " + step;
+            if (step.has("after"))
+                TimeUnit.MILLISECONDS.sleep((long) (step.get("after").asDouble() * 1000));
+            try {
+                if (step.has("stream")) stream(step);
+                else if (step.has("http")) overHttp2(step);
+                else answer(step, call(step));
+                if (text(step, "path").equals("/v3/cluster/member/add")) newVotersHaveADisk();
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError(where, e);
+            }
+        }
+    }
+
+    /**
+     * In etcd an added voter counts as soon as it is added, in actd as soon as its disk is known (ADR 8). The test never starts
+     * the added voter, so it makes a disk up.
+     */
+    private void newVotersHaveADisk() {
+        for (var member : server.member().state().members().all()) {
+            if (member.getName().isEmpty() && !member.getIsLearner())
+                server.member().changeMembers(new MemberChange.Bind(member.getID(), 1), outcome -> {});
+        }
+    }
+
+    private HttpCall call(JsonNode step) throws Exception {
+        var headers = new LinkedHashMap<String, String>();
+        if (step.has("headers")) {
+            step.get("headers").forEachEntry((name, value) -> headers.put(name, words.fill(value.asText())));
+        }
+        var body = words.fill(text(step, "body")).getBytes(StandardCharsets.UTF_8);
+        return new HttpCall(
+                new Socket("127.0.0.1", server.port()), text(step, "method"), text(step, "path"), headers, body);
+    }
+
+    private void answer(JsonNode step, HttpCall call) throws Exception {
+        try (call) {
+            var body = call.body();
+            head(step, call.head(), body);
+            compare(text(step, "answer"), body);
+        }
+    }
+
+    private void head(JsonNode step, HttpCall.Head head, String body) {
+        if (step.has("status")) assertEquals(step.get("status").asInt(), head.status(), body);
+        if (step.has("contentType")) {
+            assertEquals(text(step, "contentType"), head.headers().getOrDefault("content-type", ""));
+        }
+        if (!step.has("answerHeaders")) return;
+        var headers = JsonNodeFactory.instance.objectNode();
+        head.headers().forEach(headers::put);
+        headers.remove("date");
+        headers.remove("content-type");
+        if (!words.match(step.get("answerHeaders"), headers)) fail("headers " + headers);
+    }
+
+    private void overHttp2(JsonNode step) throws Exception {
+        var answer = Http2Call.get(server.port(), text(step, "path"));
+        assertEquals(text(step, "status"), answer.get(":status"));
+        assertEquals(text(step, "contentType"), answer.get("content-type"));
+        compare(text(step, "answer"), answer.get(""));
+    }
+
+    private void stream(JsonNode step) throws Exception {
+        var name = text(step, "stream");
+        if (text(step, "method").equals("WEBSOCKET")) {
+            var socket = new WebSocketCall(server.port(), text(step, "path"));
+            streams.put(name, socket);
+            socket.send(text(step, "body"));
+        } else if (step.has("method")) {
+            streams.put(name, call(step));
+        }
+        var stream = streams.get(name);
+        if (step.has("send")) ((WebSocketCall) stream).send(words.fill(text(step, "send")));
+        if (stream instanceof HttpCall call && step.has("status")) head(step, call.head(), "");
+        if (text(step, "path").equals("/v3/maintenance/snapshot")
+                && text(step, "status").equals("200")) {
+            snapshot(stream);
+        } else if (step.has("lines")) {
+            for (var line : step.get("lines")) compare(line.asText(), String.valueOf(stream.next()));
+        }
+        if (step.has("ended")) assertTrue(step.get("ended").asBoolean() ? stream.ends() : stream.isQuiet());
+        if (step.has("close")) streams.remove(name).close();
+    }
+
+    /** As many lines as the store is long. */
+    private static void snapshot(LineResponse stream) throws Exception {
+        for (var line = stream.next(); line != null && !line.isEmpty(); line = stream.next()) {
+            var part = Json.parse(line).get("result");
+            assertTrue(part.has("blob") && part.has("version"), line);
+        }
+    }
+
+    private void compare(String recorded, String answer) {
+        var expected = parsed(recorded);
+        var given = expected.isTextual() ? TextNode.valueOf(answer) : parsed(answer);
+        if (!words.match(expected, given)) fail("answered " + answer);
+    }
+
+    /** Text that is no JSON stands for itself. */
+    private static JsonNode parsed(String text) {
+        try {
+            return text.startsWith("{") && !text.startsWith("{{")
+                    ? comparable(Json.parse(text))
+                    : TextNode.valueOf(text);
+        } catch (UncheckedIOException e) {
+            return TextNode.valueOf(text);
+        }
+    }
+
+    private static JsonNode comparable(JsonNode element) {
+        if (!(element instanceof ObjectNode fields)) return element;
+        if (fields.get("members") instanceof ArrayNode members) {
+            var sorted = members.valueStream()
+                    .sorted(Comparator.comparing(member -> text(member, "name")))
+                    .toList();
+            members.removeAll().addAll(sorted);
+        }
+        if (text(fields, "code").equals("3")) {
+            var message = text(fields, "message");
+            if (PARSER.stream().anyMatch(message::startsWith)) fields.put("message", "what the parser says");
+        }
+        return fields;
+    }
+
+    private static String text(JsonNode fields, String name) {
+        return fields.path(name).asText();
+    }
+
+    @Override
+    public void close() throws Exception {
+        for (var stream : streams.values()) stream.close();
+        server.close();
+        try (var files = Files.walk(dir)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.actd.grpc.recorded;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.actd.grpc.Json;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Placeholders {@code "{{word}}"} for values that differ in each run. A placeholder keeps the first value it matched. */
+final class Placeholders {
+    private static final Pattern WORD = Pattern.compile("\\{\\{(\\w+)}}");
+
+    private final Map<String, String> known = new HashMap<>();
+
+    void learn(String word, String value) {
+        known.put(word, value);
+    }
+
+    /** The text with all known words in it replaced. */
+    String fill(String text) {
+        return WORD.matcher(text)
+                .replaceAll(found ->
+                        java.util.regex.Matcher.quoteReplacement(known.getOrDefault(found.group(1), found.group())));
+    }
+
+    /** Whether the answer is as recorded; learns new words on the way. */
+    boolean match(JsonNode recorded, JsonNode answer) {
+        if (recorded.isTextual()) {
+            var word = WORD.matcher(recorded.asText());
+            if (word.matches()) return match(word.group(1), answer);
+        }
+        if (recorded instanceof ObjectNode fields && answer instanceof ObjectNode given) {
+            for (var name : Json.fieldNames(given)) {
+                if (!fields.has(name)) return false;
+            }
+            for (var name : Json.fieldNames(fields)) {
+                boolean any = fields.get(name).toString().equals("\"{{any}}\"");
+                if (!any && (!given.has(name) || !match(fields.get(name), given.get(name)))) return false;
+            }
+            return true;
+        }
+        if (recorded instanceof ArrayNode items && answer instanceof ArrayNode given) {
+            if (items.size() != given.size()) return false;
+            for (int i = 0; i < items.size(); i++) {
+                if (!match(items.get(i), given.get(i))) return false;
+            }
+            return true;
+        }
+        return recorded.equals(answer);
+    }
+
+    private boolean match(String word, JsonNode answer) {
+        if (answer.isContainerNode() || answer.isNull()) return word.equals("any");
+        var value = answer.asText();
+        return switch (word) {
+            case "any", "any_string" -> true;
+            case "any_number" -> value.matches("-?\\d+(\\.\\d+)?");
+            default -> value.equals(known.computeIfAbsent(word, first -> value));
+        };
+    }
+}

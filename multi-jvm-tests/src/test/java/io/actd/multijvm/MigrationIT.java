@@ -1,0 +1,208 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.api.TxnResponse;
+import io.actd.testkit.Etcd;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Every step of {@code docs/moving.md}, with the etcd version whose API actd serves. */
+class MigrationIT {
+    private static final int KEYS = 100_000;
+    private static final int KEYS_PER_TXN = 100;
+    private static final long LEASE = 0x1234567890L;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    final Servers servers = new Servers();
+
+    /** The data that must not change during the move. The hash covers every revision of every key. */
+    private record Contents(long revision, int hash, List<?> pairs, SortedSet<String> leaseKeys, String users) {
+        static Contents of(ServerProcess member) {
+            try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+                var hash = client.hashKv(0);
+                return new Contents(
+                        hash.getHeader().getRevision(),
+                        hash.getHash(),
+                        client.all(0).getKvsList(),
+                        leaseKeys(member),
+                        ctl(member, "user", "get", "ann", "--detail"));
+            }
+        }
+
+        private static SortedSet<String> leaseKeys(ServerProcess member) {
+            var told = ctl(member, "lease", "timetolive", Long.toHexString(LEASE), "--keys");
+            var keys = told.substring(told.indexOf('[') + 1, told.indexOf(']'));
+            return new TreeSet<>(List.of(keys.split(" ")));
+        }
+
+        @Override
+        public String toString() {
+            return pairs.size() + " keys at " + revision + ", hash " + hash + ", " + leaseKeys.size()
+                    + " of them leased; " + users;
+        }
+    }
+
+    private static String ctl(ServerProcess member, String... words) {
+        return run(Etcd.program("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
+    }
+
+    private static String actdutl(Object... words) {
+        var texts = List.of(words).stream().map(Object::toString).toArray(String[]::new);
+        return run("../bin/actdutl", Map.of(), texts);
+    }
+
+    private static String run(String program, Map<String, String> environment, String... words) {
+        var line = new ArrayList<>(List.of(program));
+        line.addAll(List.of(words));
+        var result = ExternalCommand.run(line, environment, "");
+        assertEquals(0, result.exitCode(), () -> line + ": " + result.all());
+        return result.out();
+    }
+
+    /** Writes keys with history and leases and users with rights, and compacts in between. */
+    private static void fill(ServerProcess member, int keys) throws Exception {
+        try (var client = EtcdClient.connect(member.endpoint(), PATIENCE)) {
+            client.call(
+                    LeaseGrpc.getLeaseGrantMethod(),
+                    LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(36_000).build());
+            for (int round = 0; round < 2; round++) {
+                List<Future<TxnResponse>> answers = new ArrayList<>();
+                for (int from = 0; from < keys / (round + 1); from += KEYS_PER_TXN) {
+                    answers.add(client.send(KVGrpc.getTxnMethod(), puts(from, round)));
+                    if (answers.size() % 50 == 0) answers.getLast().get();
+                }
+                for (var answer : answers) answer.get();
+            }
+            client.delete("key-00000007");
+            client.compact(keys / KEYS_PER_TXN / 2);
+        }
+        ctl(member, "user", "add", "ann:secret");
+        ctl(member, "role", "add", "reader");
+        ctl(member, "role", "grant-permission", "reader", "read", "key-", "--prefix");
+        ctl(member, "user", "grant-role", "ann", "reader");
+    }
+
+    private static TxnRequest puts(int from, int round) {
+        var txn = TxnRequest.newBuilder();
+        for (int i = from; i < from + KEYS_PER_TXN; i++) {
+            txn.addSuccess(RequestOp.newBuilder()
+                    .setRequestPut(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("key-%08d".formatted(i)))
+                            .setValue(ByteString.copyFromUtf8("value " + i + " of round " + round))
+                            .setLease(i % 1000 == 1 ? LEASE : 0)));
+        }
+        return txn.build();
+    }
+
+    private List<ServerProcess> start(List<ServerConfig> configs) {
+        var members = configs.stream().map(servers::launch).collect(Collectors.toList());
+        members.forEach(ServerProcess::awaitReady);
+        return members;
+    }
+
+    /** The same members as another program on other directories. */
+    private List<ServerConfig> moved(List<ServerConfig> members, ServerUnderTest target, String command) {
+        return members.stream()
+                .map(member -> {
+                    var directory = servers.newDirectory().resolve("data");
+                    actdutl(command, member.dataDir(), "--data-dir", directory);
+                    return member.as(target).with(directory, member.clientPort(), member.peerPort());
+                })
+                .toList();
+    }
+
+    @Test
+    void clusterOfEtcd_becomesOneOfActd_andOneOfEtcdAgain() throws Exception {
+        var etcd = servers.configureCluster(ServerUnderTest.ETCD, 3);
+        var members = start(etcd);
+        fill(members.getFirst(), KEYS);
+        Members.awaitEqualHashes(members);
+        var before = Contents.of(members.getFirst());
+        members.forEach(ServerProcess::terminate);
+
+        var actd = moved(etcd, ServerUnderTest.ACTD, "import");
+        members = start(actd);
+        for (var member : members) assertEquals(before, Contents.of(member));
+        Members.put(members.getLast(), "written", "by actd");
+        Members.awaitEqualHashes(members);
+        var meanwhile = Contents.of(members.getFirst());
+        members.forEach(ServerProcess::terminate);
+
+        members = start(moved(actd, ServerUnderTest.ETCD, "export"));
+        for (var member : members) assertEquals(meanwhile, Contents.of(member));
+        Members.put(members.getLast(), "written", "by etcd");
+        Members.awaitEqualHashes(members);
+    }
+
+    private Path snapshot(ServerProcess member) {
+        var file = servers.newDirectory().resolve("snapshot.db");
+        ctl(member, "snapshot", "save", file.toString());
+        assertEquals(
+                run(Etcd.program("etcdutl"), Map.of(), "snapshot", "status", file.toString()),
+                actdutl("snapshot", "status", file));
+        return file;
+    }
+
+    private static List<String> restore(Path snapshot, ServerConfig member) {
+        return List.of(
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir",
+                member.dataDir().toString(),
+                "--name",
+                member.name(),
+                "--initial-cluster",
+                member.initialCluster(),
+                "--initial-advertise-peer-urls",
+                member.peerUrl());
+    }
+
+    @Test
+    @Tag("soak")
+    void snapshots_areRestoredByEither() throws Exception {
+        var first = servers.start(ServerUnderTest.ETCD);
+        fill(first, 5_000);
+        var before = Contents.of(first);
+
+        // Only one member starts from the snapshot. The others get all data from it.
+        var actd = servers.configureCluster(ServerUnderTest.ACTD, 3);
+        actdutl(restore(snapshot(first), actd.get(1)).toArray());
+        var members = start(actd);
+        Members.awaitEqualHashes(members);
+        for (var member : members) assertEquals(before, Contents.of(member));
+
+        var etcd = servers.configureCluster(ServerUnderTest.ETCD, 1).getFirst();
+        run(
+                Etcd.program("etcdutl"),
+                Map.of(),
+                restore(snapshot(members.getFirst()), etcd).toArray(String[]::new));
+        assertEquals(before, Contents.of(servers.launch(etcd).awaitReady()));
+    }
+}

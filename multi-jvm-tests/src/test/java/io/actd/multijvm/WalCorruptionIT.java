@@ -1,0 +1,165 @@
+package io.actd.multijvm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.report.TestCounters;
+import io.actd.multijvm.server.ExternalCommand;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.wal.WalFile;
+import io.actd.protocol.mvcc.KeyValue;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The log of a stopped member is cut or has a wrong bit. The member starts with all entries before a torn tail, or refuses to
+ * start and names the damaged place (track record D12, D15; spec FM-33…FM-35). The log's own tests try every offset.
+ */
+@Tag("soak")
+class WalCorruptionIT {
+    private static final int PUTS = 40;
+    private static final int CUTS = FaultCluster.times(6);
+    private static final int FLIPS = FaultCluster.times(6);
+    /** The errors when a cut log ends before the last applied entry, although the rest of it is not damaged. */
+    private static final Pattern SHORT_LOG =
+            Pattern.compile("ends at entry \\d+, but the store holds entry \\d+|commit-within-log broken");
+
+    private static final String MARK = "value-of-put-";
+
+    @RegisterExtension
+    static final Servers SERVERS = new Servers();
+
+    private static ServerConfig template;
+    private static WalFile wal;
+
+    @BeforeAll
+    static void makeMember() {
+        Assumptions.assumeTrue(
+                ServerUnderTest.underTest() == ServerUnderTest.ACTD,
+                "etcd 3.4 hangs when its log is shorter than its store");
+        ServerProcess server = SERVERS.start();
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            for (int i = 0; i < PUTS; i++) {
+                client.put("k%03d".formatted(i), MARK + i);
+            }
+        }
+        server.terminate();
+        template = server.config();
+        wal = WalFile.onlyOne(template.walDir());
+        assertEquals(PUTS, wal.countBefore(Long.MAX_VALUE, MARK));
+    }
+
+    static Stream<Long> cuts() {
+        SplittableRandom random = new SplittableRandom(FaultCluster.seed());
+        Stream<Long> inside = random.longs(CUTS - 4L, 0, wal.end()).boxed();
+        List<WalFile.Record> records = wal.records();
+        return Stream.concat(
+                Stream.of(
+                        0L,
+                        records.get(records.size() / 2).begin(),
+                        records.get(records.size() - 1).begin() + 8,
+                        wal.end() - 1),
+                inside);
+    }
+
+    @ParameterizedTest
+    @MethodSource("cuts")
+    void cutLog_keepsAllBefore_orIsRefused(long offset) {
+        ServerConfig config = copy();
+        WalFile.truncate(damaged(config), offset);
+        startOrRefuse(config, offset, (int) wal.countBefore(offset, MARK));
+        TestCounters.add("logs cut", 1);
+    }
+
+    static Stream<Long> flips() {
+        return new SplittableRandom(~FaultCluster.seed())
+                .longs(FLIPS, 0, wal.end() + 64)
+                .boxed();
+    }
+
+    @ParameterizedTest
+    @MethodSource("flips")
+    void flippedBit_losesNothing_orIsRefused(long offset) {
+        ServerConfig config = copy();
+        WalFile.flip(damaged(config), offset, (int) (offset % 8));
+        startOrRefuse(config, offset, PUTS);
+        TestCounters.add("bits flipped in logs and stores", 1);
+    }
+
+    private static void startOrRefuse(ServerConfig config, long offset, int leastPuts) {
+        ServerProcess server = SERVERS.launch(config);
+        try {
+            if (server.awaitReadyOrExit()) {
+                int puts = checkPrefix(server, 0);
+                assertTrue(puts >= leastPuts, puts + " puts are left of " + leastPuts + " before " + offset);
+                goesOn(server, puts);
+            } else {
+                assertEquals(1, server.awaitExit());
+                String told = server.log().tail(50);
+                assertTrue(
+                        WalFile.PLACE.matcher(told).find()
+                                || SHORT_LOG.matcher(told).find(),
+                        told);
+            }
+        } finally {
+            server.close();
+        }
+    }
+
+    /** Checks that a new write survives a restart and that no lost write comes back. */
+    private static void goesOn(ServerProcess server, int puts) {
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            long before = client.all(0).getHeader().getRevision();
+            assertEquals(
+                    before + 1, client.put("new", "after damage").getHeader().getRevision());
+        }
+        server.kill9();
+        server.restart();
+        assertEquals(puts, checkPrefix(server, 1));
+    }
+
+    /** Checks that the remaining puts are the first ones, with their original values; returns their number. */
+    private static int checkPrefix(ServerProcess server, int others) {
+        try (EtcdClient client = EtcdClient.connect(server.endpoint())) {
+            Map<String, String> pairs = new TreeMap<>();
+            for (KeyValue pair : client.all(0).getKvsList()) {
+                pairs.put(pair.getKey().toStringUtf8(), pair.getValue().toStringUtf8());
+            }
+            int puts = pairs.size() - others;
+            for (int i = 0; i < puts; i++) {
+                assertEquals(MARK + i, pairs.get("k%03d".formatted(i)), "of " + pairs);
+            }
+            return puts;
+        }
+    }
+
+    private static Path damaged(ServerConfig config) {
+        return config.walDir().resolve(wal.path().getFileName());
+    }
+
+    private static ServerConfig copy() {
+        Path directory = SERVERS.newDirectory();
+        List<String> words = new ArrayList<>(List.of("cp", "-a", "--sparse=always"));
+        words.addAll(List.of(template.dataDir().toString(), directory.toString()));
+        assertEquals(0, ExternalCommand.run(words, Map.of(), "").exitCode());
+        return template.with(
+                directory.resolve(template.dataDir().getFileName()), template.clientPort(), template.peerPort());
+    }
+}

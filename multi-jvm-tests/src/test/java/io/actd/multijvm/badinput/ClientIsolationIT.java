@@ -1,0 +1,144 @@
+package io.actd.multijvm.badinput;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.Servers;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.WatchCreateRequest;
+import io.actd.protocol.api.WatchRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A malformed call does not disturb other calls on its connection, which a proxy may share between many clients. */
+class ClientIsolationIT {
+    private static final String RANGE = "/etcdserverpb.KV/Range";
+    private static final byte[] CANCEL = {0, 0, 0, 8};
+
+    @RegisterExtension
+    static final Servers SERVERS = new Servers();
+
+    private static ServerProcess server;
+
+    /** A malformed call. */
+    private record Odd(String name, Sender sender) {
+        private interface Sender {
+            void send(RawHttp2 connection, int stream);
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @BeforeAll
+    static void startServer() {
+        server = SERVERS.start();
+    }
+
+    static List<Odd> oddCalls() {
+        return List.of(
+                withField("x-long", "v".repeat(100_000)),
+                withField("x-" + "n".repeat(5_000), "v"),
+                withField("X-Capital", "v"),
+                withField("x-control", "a\u0000b"),
+                withField("connection", "close"),
+                withField("te", "gzip"),
+                withField("content-length", "many"),
+                withField(":method", "BREW"),
+                withField(":method", "HEAD"),
+                withField(":path", ""),
+                withField(":path", "/a b/%zz?%zz"),
+                withField(":authority", "a b"),
+                withField("content-type", "///"),
+                withField("grpc-timeout", "soon"),
+                new Odd("many fields", (connection, stream) -> {
+                    List<String> fields = new ArrayList<>(call());
+                    for (int i = 0; i < 1_000; i++) fields.addAll(List.of("x-" + i, "v"));
+                    connection.headers(stream, fields.toArray(String[]::new)).frame(0, 1, stream, range());
+                }),
+                new Odd("trailers", (connection, stream) -> connection
+                        .headers(stream, call().toArray(String[]::new))
+                        .frame(RawHttp2.DATA, 0, stream, range())
+                        .frame(RawHttp2.HEADERS, RawHttp2.END_STREAM | RawHttp2.END_HEADERS, stream, new byte[0])),
+                new Odd("data behind the end", (connection, stream) -> connection
+                        .headers(stream, call().toArray(String[]::new))
+                        .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())
+                        .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())),
+                new Odd("cancelled amid its message", (connection, stream) -> connection
+                        .headers(stream, call().toArray(String[]::new))
+                        .frame(RawHttp2.DATA, 0, stream, Arrays.copyOf(range(), 6))
+                        .frame(RawHttp2.RST_STREAM, 0, stream, CANCEL)
+                        .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range())));
+    }
+
+    private static Odd withField(String name, String value) {
+        List<String> fields = new ArrayList<>(call());
+        int at = fields.indexOf(name);
+        if (at >= 0) fields.set(at + 1, value);
+        else fields.addAll(List.of(name, value));
+        var shown =
+                name.substring(0, Math.min(name.length(), 20)) + "=" + value.substring(0, Math.min(value.length(), 20));
+        return new Odd(shown.replace('\0', '0'), (connection, stream) -> connection
+                .headers(stream, fields.toArray(String[]::new))
+                .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, range()));
+    }
+
+    private static List<String> call() {
+        return List.of(
+                ":method",
+                "POST",
+                ":scheme",
+                "http",
+                ":path",
+                RANGE,
+                ":authority",
+                "x",
+                "content-type",
+                "application/grpc");
+    }
+
+    private static byte[] range() {
+        return message(
+                RangeRequest.newBuilder().setKey(EtcdClient.bytes("neighbour")).build());
+    }
+
+    private static byte[] message(Message message) {
+        byte[] bytes = message.toByteArray();
+        return RawHttp2.grpcFrame(0, bytes.length, bytes);
+    }
+
+    @ParameterizedTest
+    @MethodSource("oddCalls")
+    void oddCall_leavesTheWatchAndTheNextCallAlone(Odd odd) {
+        var create = WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("watched"));
+        try (RawHttp2 connection = RawHttp2.connect(server.endpoint()).greet();
+                EtcdClient other = EtcdClient.connect(server.endpoint())) {
+            other.put("neighbour", "the next call is answered");
+            connection
+                    .call(1, "/etcdserverpb.Watch/Watch", "application/grpc")
+                    .frame(
+                            RawHttp2.DATA,
+                            0,
+                            1,
+                            message(WatchRequest.newBuilder()
+                                    .setCreateRequest(create)
+                                    .build()));
+            connection.readUntil("\u0018\u0001"); // created
+
+            odd.sender().send(connection, 3);
+            connection.call(5, RANGE, "application/grpc").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 5, range());
+            assertTrue(connection.readUntil("the next call is answered"), "the next call is not answered");
+            other.put("watched", "the watch lives on");
+            assertTrue(connection.readUntil("the watch lives on"), "the watch has ended");
+        }
+    }
+}

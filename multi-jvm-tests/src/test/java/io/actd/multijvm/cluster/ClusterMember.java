@@ -1,0 +1,400 @@
+package io.actd.multijvm.cluster;
+
+import com.google.protobuf.ByteString;
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.multijvm.load.ServerEndpoint;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerProcess;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.multijvm.wal.WalFile;
+import io.actd.protocol.api.HashKVRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.MaintenanceGrpc;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.StatusRequest;
+import io.actd.protocol.api.StatusResponse;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A member of the cluster: a process that tests can kill, pause, start again and deprive of its data. */
+public final class ClusterMember implements ServerEndpoint {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    private static final Pattern NO_SPACE = Pattern.compile("No space left on device");
+
+    private static final Pattern DOWNGRADE =
+            Pattern.compile("invalid downgrade; server version is lower than determined cluster version");
+
+    private static final Pattern DISK_ERROR = Pattern.compile("Input/output error");
+
+    private final Servers servers;
+    private final FaultCounters faults;
+    private final ExpectedExits ends = new ExpectedExits();
+    private final @Nullable FakeTime clock;
+    private final @Nullable PowerLossDisk disk;
+    private ServerProcess process;
+    private boolean paused;
+    private int wiped;
+    private long id;
+
+    /**
+     * @param clock the member's own wall clock; null for the machine's
+     * @param disk the member's forgetful disk; null for the machine's disk
+     */
+    ClusterMember(
+            Servers servers,
+            ServerConfig config,
+            FaultCounters faults,
+            @Nullable FakeTime clock,
+            @Nullable PowerLossDisk disk) {
+        this.servers = servers;
+        this.faults = faults;
+        this.clock = clock;
+        this.disk = disk;
+        this.process = servers.launch(clock == null ? config : config.withEnvironment(clock.environment()));
+    }
+
+    /** The name of the member: {@code m1} and so on. */
+    public String name() {
+        return process.config().name();
+    }
+
+    /** Kills the member. Fails if it had ended by itself before. */
+    public void kill() {
+        ends.mayCome(process);
+        ends.came(process, process.kill9(), ServerProcess.KILLED);
+        paused = false;
+        faults.saw(FaultCounters.Kind.KILL);
+    }
+
+    /** Cuts the member's power: its process dies, and its disk loses all data that was not synced. */
+    public void losePower() {
+        cutPower();
+        goDark();
+        faults.saw(FaultCounters.Kind.POWER_LOST);
+    }
+
+    void cutPower() {
+        ends.mayCome(process);
+        disk().cutPower();
+    }
+
+    /** Kills the process after the power cut, and makes the disk usable again. */
+    void goDark() {
+        process.kill9();
+        paused = false;
+        disk().comeBack();
+    }
+
+    /** Makes every write and every sync of the disk fail. The member must end and log the reason. */
+    public void diskErrors() {
+        cutPower();
+        endsTelling(DISK_ERROR);
+        faults.saw(FaultCounters.Kind.DISK_ERRORS);
+    }
+
+    /** Undoes {@link #diskErrors}. */
+    public void diskIsWell() {
+        disk().comeBack();
+    }
+
+    private PowerLossDisk disk() {
+        if (disk == null) {
+            throw new IllegalStateException("not started on disks that forget");
+        }
+        return disk;
+    }
+
+    /** Stops the member with SIGTERM, and returns once it has ended. */
+    public void stop() {
+        ends.mayCome(process);
+        ends.came(process, process.terminate(), ExpectedExits.TERMINATED);
+        faults.saw(FaultCounters.Kind.STOP);
+    }
+
+    /** Pauses the process; the member does not notice. */
+    public void pause() {
+        process.pause();
+        paused = true;
+        faults.saw(FaultCounters.Kind.PAUSE);
+    }
+
+    /** Lets a paused process go on. */
+    public void resume() {
+        process.resume();
+        paused = false;
+    }
+
+    /** Restarts the member so that {@link #slowDisk} can make every sync take this long. */
+    public void restartOnDiskThatMayBeSlow(Duration sync) {
+        stop();
+        launch(config().withEnvironment(slowness().environment(sync)));
+        awaitReady();
+    }
+
+    /** Makes the disk slow, and returns once a sync has taken long. */
+    public void slowDisk() {
+        slowness().begin(process);
+        faults.saw(FaultCounters.Kind.DISK_SLOW);
+    }
+
+    /** Undoes {@link #slowDisk}. */
+    public void fastDisk() {
+        slowness().end();
+    }
+
+    private SlowDisk slowness() {
+        return new SlowDisk(config().dataDir().resolveSibling("slow"));
+    }
+
+    /** Flips a bit in the middle of the log. The member must not run. */
+    public void flipBitInLog() {
+        WalFile wal = WalFile.newest(config().walDir());
+        WalFile.Record middle = wal.records().get(wal.records().size() / 2);
+        WalFile.flip(wal.path(), (middle.begin() + middle.end()) / 2, 0);
+    }
+
+    /** Starts the member. It must log where its log is damaged, and still vote again. */
+    public void tellsOfItsLog_andIsReplaced() {
+        restart();
+        awaitVote();
+        if (!WalFile.PLACE.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
+            throw new AssertionError(
+                    this + " does not tell of its log:\n" + process.log().tail(50));
+        }
+        faults.saw(FaultCounters.Kind.LOG_DAMAGED);
+    }
+
+    /** Starts the member, which must refuse and log that its disk is full. */
+    public void refusesItsDisk() {
+        process.relaunch();
+        endsTelling(NO_SPACE);
+    }
+
+    /** Waits until the member ends, which must log that its disk is full. */
+    public void endsForWantOfSpace() {
+        ends.areAwaited();
+        endsTelling(NO_SPACE);
+        faults.saw(FaultCounters.Kind.DISK_FULL);
+    }
+
+    private void endsTelling(Pattern reason) {
+        int status = process.awaitExit();
+        if (status != 1
+                || !reason.matcher(process.log().tail(Integer.MAX_VALUE)).find()) {
+            throw new AssertionError(this + " ended with " + status + " and told:\n"
+                    + process.log().tail(50));
+        }
+    }
+
+    /** Sets the member's wall clock off by this much, and returns once its answers show that. */
+    public void clockJump(Duration by) {
+        if (clock == null) {
+            throw new IllegalStateException("not started with a clock of its own");
+        }
+        clock.jump(by);
+        Await.seldom(this + " tells another time", PATIENCE, () -> ScrapedMetrics.date(process)
+                .filter(date ->
+                        Duration.between(Instant.now().plus(by), date).abs().compareTo(Duration.ofMinutes(1)) < 0));
+        faults.saw(FaultCounters.Kind.CLOCK_JUMP);
+    }
+
+    /** The last log lines if the member ended by itself; empty if it did not, and at every later call. */
+    Optional<String> unexpectedEnd() {
+        return ends.unexpected(process);
+    }
+
+    /** The last lines that the member has logged. */
+    public String told(int howMany) {
+        return process.log().tail(howMany);
+    }
+
+    /** Starts the ended member again, and returns once it serves. */
+    public void restart() {
+        launch();
+        awaitReady();
+    }
+
+    /** Starts the ended member with another build on the same data, and returns once it serves. */
+    public void restartAs(ServerUnderTest build) {
+        launch(config().as(build));
+        awaitReady();
+    }
+
+    /** Starts the member with an earlier build, which must refuse because the cluster has a newer version. */
+    public void refusesToGoBack() {
+        ServerUnderTest present = config().target();
+        launch(config().as(ServerUnderTest.EARLIER_ACTD));
+        ends.areAwaited();
+        // The earlier build has no AOT cache, so its start may take longer than an exit is given.
+        if (process.awaitReadyOrExit()) throw new AssertionError(this + " serves on the data of a later version");
+        endsTelling(DOWNGRADE);
+        restartAs(present);
+    }
+
+    /** Starts the ended member again without waiting. */
+    public void launch() {
+        ends.mayNotCome(process);
+        process.relaunch();
+    }
+
+    /** Waits until the member serves clients. */
+    public void awaitReady() {
+        process.awaitReady();
+    }
+
+    /** Deletes all data of the member, which must not run. */
+    public void wipe() {
+        if (process.isAlive()) {
+            throw new IllegalStateException(name() + " still runs");
+        }
+        Servers.delete(process.config().dataDir());
+        wiped++;
+        id = 0;
+        faults.saw(FaultCounters.Kind.WIPE);
+    }
+
+    /**
+     * Kills the member, gives it an empty disk, and starts it with its unchanged command line.
+     *
+     * @return the time from this start until it votes again, without the transfer of the store
+     */
+    public Duration loseDisk() {
+        kill();
+        wipe();
+        long begin = System.nanoTime();
+        restart();
+        awaitVote();
+        faults.saw(FaultCounters.Kind.DISK_LOST);
+        var took = Duration.ofNanos(System.nanoTime() - begin);
+        double copied = ScrapedMetrics.of(process).sum("etcd_network_snapshot_receive_total_duration_seconds_sum");
+        return took.minusMillis((long) (copied * 1000));
+    }
+
+    private void awaitVote() {
+        Await.seldom(this + " votes", PATIENCE, () -> status().filter(
+                        status -> !status.getIsLearner() && status.getLeader() != 0));
+    }
+
+    /** Starts the member with other settings, as a new member of an existing cluster. */
+    void launch(ServerConfig config) {
+        ends.mayNotCome(process);
+        process.close();
+        process = servers.launch(config);
+    }
+
+    ServerConfig config() {
+        return process.config();
+    }
+
+    /** The process itself, for anything this class has no method for. */
+    public ServerProcess process() {
+        return process;
+    }
+
+    /** Whether the process runs, paused or not. */
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Whether the process is paused. */
+    public boolean isPaused() {
+        return paused;
+    }
+
+    /** The member's own status, if it answers soon. */
+    public Optional<StatusResponse> status() {
+        if (!isAlive() || paused) {
+            return Optional.empty();
+        }
+        try (EtcdClient client = connect()) {
+            StatusResponse status = client.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            id = status.getHeader().getMemberId();
+            return Optional.of(status);
+        } catch (StatusRuntimeException notNow) {
+            return Optional.empty();
+        }
+    }
+
+    /** The id of the member, as soon as it answers. */
+    public long id() {
+        if (id == 0) {
+            Await.seldom(name() + " tells its id", PATIENCE, this::status);
+        }
+        return id;
+    }
+
+    /** The value of a key, if a linearizable read is answered soon. */
+    public Optional<String> read(String key) {
+        return read(key, false);
+    }
+
+    /** Whether the member's own store has this pair. */
+    public boolean holds(String key, String value) {
+        return isAlive() && read(key, true).equals(Optional.of(value));
+    }
+
+    private Optional<String> read(String key, boolean serializable) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setSerializable(serializable)
+                .build();
+        try (EtcdClient client = connect()) {
+            return client.call(KVGrpc.getRangeMethod(), request).getKvsList().stream()
+                    .map(pair -> pair.getValue().toStringUtf8())
+                    .findFirst();
+        } catch (StatusRuntimeException notNow) {
+            return Optional.empty();
+        }
+    }
+
+    /** Puts one pair. */
+    public void put(String key, String value) {
+        PutRequest request = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
+        try (EtcdClient client = connect()) {
+            client.call(KVGrpc.getPutMethod(), request);
+        }
+    }
+
+    boolean hasId(long memberId) {
+        return id == memberId;
+    }
+
+    /** The hash of the member's history up to a revision; empty if it has not applied that revision yet. */
+    OptionalInt hash(long revision) {
+        try (EtcdClient client = connect()) {
+            HashKVRequest request =
+                    HashKVRequest.newBuilder().setRevision(revision).build();
+            return OptionalInt.of(
+                    client.call(MaintenanceGrpc.getHashKVMethod(), request).getHash());
+        } catch (StatusRuntimeException notYet) {
+            return OptionalInt.empty();
+        }
+    }
+
+    @Override
+    public EtcdClient connect() {
+        return EtcdClient.connect(process.endpoint(), CALL_TIMEOUT);
+    }
+
+    @Override
+    public String identity() {
+        return name() + (wiped == 0 ? "" : ", wiped " + wiped);
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

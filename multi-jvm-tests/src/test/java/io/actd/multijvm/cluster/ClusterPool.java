@@ -1,0 +1,32 @@
+package io.actd.multijvm.cluster;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Keeps the processes of the last story for the next one. They end with the test run. */
+final class ClusterPool implements AutoCloseable {
+    private static @Nullable ClusterProcesses held; // guarded by the class
+
+    private ClusterPool() {}
+
+    static synchronized @Nullable ClusterProcesses take() {
+        ClusterProcesses taken = held;
+        held = null;
+        return taken;
+    }
+
+    static synchronized void keep(ClusterProcesses ensemble, ExtensionContext context) {
+        held = ensemble;
+        context.getRoot()
+                .getStore(ExtensionContext.Namespace.create(ClusterPool.class))
+                .getOrComputeIfAbsent(ClusterPool.class);
+    }
+
+    @Override
+    public void close() {
+        ClusterProcesses last = take();
+        if (last != null) {
+            last.close();
+        }
+    }
+}

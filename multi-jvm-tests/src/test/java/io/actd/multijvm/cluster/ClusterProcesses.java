@@ -1,0 +1,280 @@
+package io.actd.multijvm.cluster;
+
+import com.google.common.base.Throwables;
+import io.actd.multijvm.load.HistoryRecorder;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import io.actd.multijvm.server.Servers;
+import io.actd.testkit.Ports;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * The processes of a cluster, the network between them, and the recorded answers of their clients.
+ *
+ * <p>Starting three JVMs takes longer than most fault stories. So stories with the usual settings run one after another on
+ * the same processes until a story fails. Each begins with the data that the previous story left, and its recorded history
+ * begins with the first story.
+ */
+final class ClusterProcesses implements AutoCloseable {
+    private static final String TOKEN = "stories";
+    private static final String PROGRESS = "--experimental-watch-progress-notify-interval=500ms";
+    private static final String EXISTING = "existing";
+
+    private final Servers servers = new Servers();
+    private final Network network = new Network();
+    private final List<ClusterMember> members = new ArrayList<>(); // guarded by this
+    private final List<PeerProxy> proxies = new ArrayList<>();
+    private final Map<String, SmallDisk> disks = new HashMap<>();
+    private final Map<String, PowerLossDisk> forgetful = new HashMap<>();
+    private final HistoryRecorder recording = new HistoryRecorder();
+    private final FaultCounters faults = new FaultCounters();
+    private final Settings settings;
+    private @Nullable NetworkNamespaces cables;
+
+    /**
+     * The settings of a story's cluster.
+     *
+     * @param program the program that members run at first
+     * @param diskMebibytes size of a small disk for each member; 0 for the machine's disk
+     * @param holding the data on the small disk
+     * @param forgetful whether each member has a disk that loses unsynced data in a power failure
+     * @param ownClock name of the member with its own wall clock; empty for none
+     * @param alone whether the story shares the processes with no other story
+     */
+    record Settings(
+            int size,
+            ServerUnderTest program,
+            int diskMebibytes,
+            SmallDiskContent holding,
+            boolean forgetful,
+            Wiring wiring,
+            String ownClock,
+            boolean alone,
+            List<String> flags) {
+        private static final Settings USUAL = new Settings(
+                3,
+                ServerUnderTest.underTest(),
+                0,
+                SmallDiskContent.LOG_AND_STORE,
+                false,
+                Wiring.PROXIES,
+                "",
+                false,
+                List.of());
+    }
+
+    /** How members reach each other. */
+    enum Wiring {
+        /** Directly, as on one machine: no link can be cut. */
+        DIRECT,
+        /** Through proxies, which can cut each link between two members. */
+        PROXIES,
+        /** As on separate machines, each with a cable that can be pulled. */
+        CABLES
+    }
+
+    private ClusterProcesses(Settings settings) {
+        this.settings = settings;
+    }
+
+    /** Returns the processes of the previous story if the settings allow it, or else a new ensemble without processes. */
+    static ClusterProcesses of(Settings settings) {
+        ClusterProcesses spare = ClusterPool.take();
+        if (spare != null && settings.equals(Settings.USUAL)) {
+            return spare;
+        }
+        if (spare != null) {
+            spare.close();
+        }
+        return new ClusterProcesses(settings);
+    }
+
+    /** Keeps the processes for the next story if they have the usual settings; ends them if not. */
+    void giveBack(ExtensionContext context) {
+        if (settings.equals(Settings.USUAL)) {
+            ClusterPool.keep(this, context);
+        } else {
+            close();
+        }
+    }
+
+    /** Returns once all members serve. */
+    void awaitReady() {
+        if (members.isEmpty()) {
+            start();
+        }
+        members.forEach(ClusterMember::awaitReady);
+    }
+
+    private void start() {
+        List<ServerConfig> configs = new ArrayList<>();
+        for (int i = 1; i <= settings.size(); i++) {
+            configs.add(configure("m" + i));
+        }
+        List<String> all = new ArrayList<>(List.of("--initial-cluster-token", TOKEN, PROGRESS));
+        all.addAll(settings.flags());
+        ServerConfig.cluster(configs, all.toArray(String[]::new)).forEach(this::start);
+    }
+
+    /** Chooses the ports and the directory of a member, and starts its proxy if it needs one. */
+    private ServerConfig configure(String name) {
+        ServerConfig config = servers.configure(settings.program());
+        return switch (settings.wiring()) {
+            case DIRECT -> config.in("", name);
+            case PROXIES -> behindProxy(config.in("", name));
+            case CABLES -> cables().connect(config.in("", name));
+        };
+    }
+
+    private ServerConfig behindProxy(ServerConfig config) {
+        var at = config.address();
+        int advertised = Ports.free(1)[0];
+        proxies.add(new PeerProxy(config.name(), advertised, at.peerPort(), network, this::processes));
+        return config.at(new ServerConfig.Address(at.host(), at.clientPort(), at.peerPort(), advertised));
+    }
+
+    void heal() {
+        network.heal();
+        if (cables != null) {
+            cables.plugIn();
+        }
+    }
+
+    /** The cables between members; only for {@link Wiring#CABLES}. */
+    NetworkNamespaces cables() {
+        if (settings.wiring() != Wiring.CABLES) {
+            throw new IllegalStateException("not started on cables");
+        }
+        if (cables == null) {
+            cables = NetworkNamespaces.lay();
+        }
+        return cables;
+    }
+
+    private ClusterMember start(ServerConfig usual) {
+        ServerConfig config = settings.diskMebibytes() > 0 ? onSmallDisk(usual) : usual;
+        if (settings.forgetful()) {
+            forgetful.put(
+                    config.name(),
+                    PowerLossDisk.mount(
+                            config.dataDir().getParent(), servers.newDirectory().resolve("disk")));
+        }
+        FakeTime clock = settings.ownClock().equals(config.name())
+                ? new FakeTime(config.dataDir().resolveSibling("offset"))
+                : null;
+        ClusterMember member = new ClusterMember(servers, config, faults, clock, forgetful.get(config.name()));
+        synchronized (this) {
+            members.add(member);
+        }
+        return member;
+    }
+
+    private ServerConfig onSmallDisk(ServerConfig config) {
+        Path home = config.dataDir().getParent();
+        Path disk = settings.holding() == SmallDiskContent.LOG ? servers.newDirectory() : home;
+        disks.put(config.name(), SmallDisk.mount(disk, settings.diskMebibytes()));
+        return switch (settings.holding()) {
+            case LOG_AND_STORE -> config;
+            case LOG -> config.with("--wal-dir=" + disk.resolve("log"));
+            case STORE -> config.with("--wal-dir=" + servers.newDirectory().resolve("log"));
+        };
+    }
+
+    private synchronized Map<String, Long> processes() {
+        Map<String, Long> pids = new HashMap<>();
+        members.forEach(member -> pids.put(member.name(), member.process().pid()));
+        return pids;
+    }
+
+    /** The settings of another member, wired like the first ones. */
+    ServerConfig configureNext() {
+        return configure("m" + (members.size() + 1));
+    }
+
+    /** Starts another member of the running cluster. */
+    ClusterMember join(ServerConfig config) {
+        ServerConfig first = members.get(0).config();
+        String cluster = first.initialCluster() + "," + config.name() + "=" + config.peerUrl();
+        return start(config.in(cluster, config.name(), existing(first)));
+    }
+
+    /** Starts a removed and wiped member as a new member, with its old name and addresses. */
+    static void rejoin(ClusterMember member) {
+        ServerConfig config = member.config();
+        member.launch(config.in(config.initialCluster(), config.name(), existing(config)));
+    }
+
+    private static String[] existing(ServerConfig config) {
+        List<String> flags = new ArrayList<>(config.extraFlags());
+        if (!flags.contains(EXISTING)) {
+            flags.addAll(List.of("--initial-cluster-state", EXISTING));
+        }
+        return flags.toArray(String[]::new);
+    }
+
+    List<ClusterMember> members() {
+        return members;
+    }
+
+    Network network() {
+        return network;
+    }
+
+    HistoryRecorder recording() {
+        return recording;
+    }
+
+    FaultCounters faults() {
+        return faults;
+    }
+
+    SmallDisk disk(ClusterMember member) {
+        SmallDisk disk = disks.get(member.name());
+        if (disk == null) {
+            throw new IllegalStateException("not started on small disks");
+        }
+        return disk;
+    }
+
+    void keepLogs(ExtensionContext context) {
+        servers.keepLogs(context);
+    }
+
+    /** Closes everything even if some of it fails, and throws the first failure at the end. */
+    @Override
+    public void close() {
+        List<AutoCloseable> all = new ArrayList<>();
+        members.forEach(member -> all.add(member.process()));
+        all.add(network);
+        all.addAll(disks.values());
+        all.addAll(forgetful.values());
+        all.addAll(proxies);
+        if (cables != null) {
+            all.add(cables);
+        }
+        all.add(servers::closeAll);
+        List<Throwable> failures =
+                all.stream().flatMap(one -> failure(one).stream()).toList();
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            Throwables.throwIfUnchecked(failures.get(0));
+            throw new IllegalStateException(failures.get(0));
+        }
+    }
+
+    private static Optional<Throwable> failure(AutoCloseable closing) {
+        try {
+            closing.close();
+            return Optional.empty();
+        } catch (Exception | AssertionError e) {
+            return Optional.of(e);
+        }
+    }
+}

@@ -1,0 +1,458 @@
+package io.actd.multijvm.cluster;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.load.HistoryVerifier;
+import io.actd.multijvm.load.Load;
+import io.actd.multijvm.report.TestCounters;
+import io.actd.multijvm.server.Members;
+import io.actd.multijvm.server.ServerConfig;
+import io.actd.multijvm.server.ServerUnderTest;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * The cluster of a fault story, with methods for each fault.
+ *
+ * <p>After a story that has not failed, this class heals all links, starts or resumes every member and ends the clients. Then
+ * it checks that each member serves, that the answers of the clients break no promise, and that all members have the hash
+ * of the history that the clients saw. After a failure it kills every process.
+ */
+public final class FaultCluster implements AfterTestExecutionCallback, AfterEachCallback, AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<Duration> PAUSES =
+            Stream.of(5, 30, 1, 15).map(Duration::ofSeconds).toList();
+    /** Concurrent requests at each member, in addition to the clients that wait for each answer. */
+    private static final int IN_FLIGHT = Integer.getInteger("stories.flight", 8);
+
+    private static final int TRIES = 3;
+    private static final int SCALE = Integer.getInteger("stories.scale", 1);
+    private static final boolean KEEP_LOGS = Boolean.getBoolean("stories.logs");
+    static final long SEED = Long.getLong("stories.seed", 1);
+
+    private ServerUnderTest program = ServerUnderTest.underTest();
+    private int diskMebibytes;
+    private SmallDiskContent holding = SmallDiskContent.LOG_AND_STORE;
+    private boolean forgetful;
+    private ClusterProcesses.Wiring wiring = ClusterProcesses.Wiring.PROXIES;
+    private String ownClock = "";
+    private boolean alone;
+    private @Nullable ClusterProcesses ensemble;
+    private @Nullable Load load;
+
+    /** Lets members reach each other directly, for measurements: no link can be cut. */
+    public FaultCluster direct() {
+        wiring = ClusterProcesses.Wiring.DIRECT;
+        return this;
+    }
+
+    /** Starts members with the earlier build, which {@link ClusterMember#restartAs} can upgrade. */
+    public FaultCluster ofAnEarlierBuild() {
+        program = ServerUnderTest.EARLIER_ACTD;
+        program.command(); // skips the story if that build is not available
+        return this;
+    }
+
+    /** Shares the processes with no other story: for stories that write much. */
+    public FaultCluster alone() {
+        alone = true;
+        return this;
+    }
+
+    /** Gives this member a wall clock of its own. That makes the member slower. */
+    public FaultCluster withClockOfItsOwn(String member) {
+        Assumptions.assumeTrue(FakeTime.isPossible(), "libfaketime is not installed");
+        ownClock = member;
+        return this;
+    }
+
+    /** Skips the story if {@link #losePackets} is not possible here. */
+    public FaultCluster onANetworkThatMayLosePackets() {
+        Assumptions.assumeTrue(PacketLoss.isPossible(), "only root with nftables can lose packets");
+        return this;
+    }
+
+    /** Gives each member its own network stack and cable, for {@link #pullCable}. */
+    public FaultCluster onCables() {
+        Assumptions.assumeTrue(NetworkNamespaces.isPossible(), "only root with iproute2 can have network namespaces");
+        wiring = ClusterProcesses.Wiring.CABLES;
+        return this;
+    }
+
+    /** Gives each member a disk of this size that holds only the given part of its data. */
+    public FaultCluster onDisksOf(int mebibytes, SmallDiskContent what) {
+        Assumptions.assumeTrue(SmallDisk.isPossible(), "only root can mount small disks");
+        diskMebibytes = mebibytes;
+        holding = what;
+        return this;
+    }
+
+    /** Gives each member a disk that loses unsynced data in a power failure, for {@link ClusterMember#losePower}. */
+    public FaultCluster onDisksThatForget() {
+        Assumptions.assumeTrue(PowerLossDisk.isPossible(), "only root with loop devices can have disks that forget");
+        forgetful = true;
+        return this;
+    }
+
+    /** Starts members {@code m1}, {@code m2}… and returns once all serve clients. */
+    public FaultCluster start(int size, String... flags) {
+        ensemble = ClusterProcesses.of(new ClusterProcesses.Settings(
+                size, program, diskMebibytes, holding, forgetful, wiring, ownClock, alone, List.of(flags)));
+        ensemble.awaitReady();
+        return this;
+    }
+
+    private ClusterProcesses ensemble() {
+        if (ensemble == null) {
+            throw new IllegalStateException("not started");
+        }
+        return ensemble;
+    }
+
+    /** Starts the usual clients, and returns once their writes succeed. */
+    public Load load() {
+        Load started = Load.start(members(), ensemble().recording(), SEED);
+        load = started;
+        boolean bringsItsOwn = alone || diskMebibytes > 0;
+        if (!bringsItsOwn) {
+            started.crowd(IN_FLIGHT);
+        }
+        return started.awaitWrites(100);
+    }
+
+    /** The number of repetitions in a story: {@code n} × {@code -Dstories.scale}. */
+    public static int times(int n) {
+        return n * SCALE;
+    }
+
+    /** The length of the pause in this round of a story: first five seconds, in later rounds one to thirty. */
+    public static Duration pause(int round) {
+        return PAUSES.get(round % PAUSES.size());
+    }
+
+    /** The seed of the clients' random requests: {@code -Dstories.seed}. */
+    public static long seed() {
+        return SEED;
+    }
+
+    /** All members, in the order of their names. */
+    public List<ClusterMember> members() {
+        return List.copyOf(ensemble().members());
+    }
+
+    /** The client URLs of the members. */
+    public List<URI> endpoints() {
+        return members().stream()
+                .map(member -> URI.create("http://" + member.process().endpoint()))
+                .toList();
+    }
+
+    /** The leader, as soon as a majority of members names it. Waits for an election if needed. */
+    public ClusterMember leader() {
+        return Await.seldom("a leader", PATIENCE, this::findLeader);
+    }
+
+    private Optional<ClusterMember> findLeader() {
+        return LeaderTerm.told(members(), members().size() / 2 + 1).map(LeaderTerm::leader);
+    }
+
+    /** The leader and its term, as soon as all members agree. */
+    public LeaderTerm reign() {
+        return Await.seldom(
+                "one leader for all",
+                PATIENCE,
+                () -> LeaderTerm.told(members(), members().size()));
+    }
+
+    /**
+     * Whether the leader and its term stay the same while the steps run. Tries several times, because a stalled machine also
+     * causes elections.
+     */
+    public boolean leadsOn(ClusterMember leader, Runnable meanwhile) {
+        for (int i = 0; i < TRIES; i++) {
+            moveLeader(leader);
+            LeaderTerm before = reign();
+            meanwhile.run();
+            if (before.leader() == leader && reign().equals(before)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Waits until a member other than this one leads. */
+    public void awaitOtherLeader(ClusterMember than) {
+        Await.seldom("another leader than " + than, PATIENCE, () -> findLeader().filter(leader -> leader != than));
+    }
+
+    /** The members that run and do not lead. */
+    public List<ClusterMember> followers() {
+        ClusterMember leader = leader();
+        return members().stream()
+                .filter(member -> member != leader && member.isAlive() && !member.isPaused())
+                .toList();
+    }
+
+    /** Cuts these members off from the others, both ways. */
+    public void partition(ClusterMember... minority) {
+        List<String> names = names(minority);
+        cut((from, to) -> names.contains(from) != names.contains(to));
+    }
+
+    /** The member receives nothing from the others, but they receive all it sends. */
+    public void isolateInbound(ClusterMember member) {
+        cut((from, to) -> to.equals(member.name()));
+    }
+
+    /** The others receive nothing from the member, but it receives all they send. */
+    public void isolateOutbound(ClusterMember member) {
+        cut((from, to) -> from.equals(member.name()));
+    }
+
+    /** Each member can send only to the next member, and the last only to the first. */
+    public void ring() {
+        List<String> names = names(members().toArray(ClusterMember[]::new));
+        cut((from, to) -> (names.indexOf(from) + 1) % names.size() != names.indexOf(to));
+    }
+
+    private void cut(BiPredicate<String, String> which) {
+        ensemble().network().cut(names(members().toArray(ClusterMember[]::new)), which);
+        Await.until("the cut is felt", PATIENCE, ensemble().network()::felt);
+        saw(FaultCounters.Kind.CUT);
+    }
+
+    private void saw(FaultCounters.Kind kind) {
+        ensemble().faults().saw(kind);
+    }
+
+    /** Cuts these members off and heals the links again, repeatedly. */
+    public void flap(int times, Duration each, ClusterMember... minority) {
+        for (int i = 0; i < times; i++) {
+            partition(minority);
+            long until = System.nanoTime() + each.toNanos();
+            Await.until("the cut lasts", PATIENCE, () -> System.nanoTime() >= until);
+            heal();
+        }
+    }
+
+    /** Pulls the member's cable: all packets from and to it are lost, also those of clients, without any error. */
+    public void pullCable(ClusterMember member) {
+        Await.seldom(member + " is there", PATIENCE, member::status);
+        ensemble().cables().pull(member.name());
+        Await.seldom(member + " is not heard", PATIENCE, () -> Optional.of(member)
+                .filter(silent -> silent.status().isEmpty()));
+        saw(FaultCounters.Kind.CUT);
+    }
+
+    /** Begins to lose this percentage of packets between members, and returns once some are lost. */
+    public void losePackets(int percent) {
+        PacketLoss loss = ensemble()
+                .network()
+                .lose(
+                        percent,
+                        members().stream()
+                                .map(member -> member.config().address().advertisedPeerPort())
+                                .toList());
+        Await.seldom("packets are lost", PATIENCE, () -> loss.lost() > 0 ? Optional.of(true) : Optional.empty());
+        saw(FaultCounters.Kind.PACKETS_LOST);
+    }
+
+    /** Heals every link, delivers the data held back, plugs in every cable, and ends packet loss. */
+    public void heal() {
+        ensemble().heal();
+    }
+
+    /** Fills the member's small disk so that only this much space is left. */
+    public void fillDisk(ClusterMember member, int mebibytesLeft) {
+        ensemble().disk(member).fill(mebibytesLeft);
+    }
+
+    /** Undoes {@link #fillDisk}. */
+    public void freeDisk(ClusterMember member) {
+        ensemble().disk(member).free();
+    }
+
+    /** Waits until every member reports the NOSPACE alarm of this member. */
+    public void awaitNoSpaceAlarm(ClusterMember raisedBy) {
+        String alarm = "memberID:" + Long.toUnsignedString(raisedBy.id()) + " alarm:NOSPACE";
+        for (ClusterMember member : members()) {
+            Await.seldom("alarm of " + raisedBy + " at " + member, PATIENCE, () -> member.status()
+                    .filter(status -> status.getErrorsList().contains(alarm)));
+        }
+        saw(FaultCounters.Kind.DISK_FULL);
+    }
+
+    /** Disarms the NOSPACE alarm of this member. */
+    public void disarm(ClusterMember raisedBy) {
+        Await.seldom("alarm of " + raisedBy + " disarmed", PATIENCE, () -> AdminClient.of(leader())
+                .tryDisarm(raisedBy.id()));
+    }
+
+    /** Waits until all members report this storage version, for example {@code 3.7.0}. */
+    public void awaitVersion(String version) {
+        for (ClusterMember member : members()) {
+            Await.seldom(member + " speaks " + version, PATIENCE, () -> member.status()
+                    .filter(status -> status.getStorageVersion().equals(version)));
+        }
+    }
+
+    /** Kills all members at once. */
+    public void killAll() {
+        members().parallelStream().forEach(ClusterMember::kill);
+    }
+
+    /** Cuts the power of all members at once. */
+    public void losePowerEverywhere() {
+        members().parallelStream().forEach(ClusterMember::cutPower);
+        members().parallelStream().forEach(ClusterMember::goDark);
+        saw(FaultCounters.Kind.POWER_LOST_EVERYWHERE);
+    }
+
+    /** Starts all members that are down. */
+    public void restartAll() {
+        List<ClusterMember> down =
+                members().stream().filter(member -> !member.isAlive()).toList();
+        down.forEach(ClusterMember::launch);
+        down.forEach(ClusterMember::awaitReady);
+    }
+
+    /** Moves leadership to this member, and returns once it leads. */
+    public void moveLeader(ClusterMember to) {
+        if (leader() == to) {
+            return;
+        }
+        Await.seldom(to + " leads", PATIENCE, () -> {
+            ClusterMember leader = leader();
+            if (leader != to) {
+                AdminClient.of(leader).tryMoveLeader(to.id());
+            }
+            return findLeader().filter(now -> now == to);
+        });
+        saw(FaultCounters.Kind.LEADER_MOVED);
+    }
+
+    /** Removes a member from the cluster; does not stop its process. */
+    public void remove(ClusterMember member) {
+        long id = member.id();
+        Await.seldom(
+                member + " is removed", PATIENCE, () -> AdminClient.of(leader()).tryRemove(id));
+        saw(FaultCounters.Kind.REMOVE);
+    }
+
+    /** Adds a member that was removed and wiped, under its old name and addresses, and waits until it serves. */
+    public void add(ClusterMember... again) {
+        for (ClusterMember member : again) {
+            Await.seldom(member + " is added", PATIENCE, () -> AdminClient.of(leader())
+                    .tryAdd(member.config().peerUrl()));
+            ClusterProcesses.rejoin(member);
+            member.awaitReady();
+            saw(FaultCounters.Kind.ADD);
+        }
+    }
+
+    /** Starts another member as a learner, and returns at once. */
+    public ClusterMember addLearner(String... launcher) {
+        ServerConfig config = ensemble().configureNext().startedBy(List.of(launcher));
+        Await.seldom(
+                "a learner is added", PATIENCE, () -> AdminClient.of(leader()).tryAddLearner(config.peerUrl()));
+        return ensemble().join(config);
+    }
+
+    private static List<String> names(ClusterMember... members) {
+        return List.of(members).stream().map(ClusterMember::name).toList();
+    }
+
+    @Override
+    public void afterTestExecution(ExtensionContext context) {
+        Load running = load;
+        if (running == null) {
+            if (ensemble != null && context.getExecutionException().isEmpty()) {
+                Members.awaitEqualHashes(
+                        members().stream().map(ClusterMember::process).toList());
+            }
+            return;
+        }
+        String story = context.getRequiredTestClass().getSimpleName();
+        Map<FaultCounters.Kind, Integer> faults = ensemble().faults().take();
+        HistoryVerifier verdict = null;
+        try {
+            if (context.getExecutionException().isEmpty()) {
+                verdict = judge(running, story, faults);
+            }
+        } finally {
+            TestCounters.addRun(verdict != null, running.recording().count());
+            faults.forEach((kind, seen) -> TestCounters.add(kind.row(), seen));
+        }
+        if (verdict != null) {
+            running.recording().endStory(verdict.log());
+        }
+    }
+
+    private HistoryVerifier judge(Load running, String story, Map<FaultCounters.Kind, Integer> faults) {
+        List<String> problems = new ArrayList<>();
+        members().forEach(member -> member.unexpectedEnd().ifPresent(problems::add));
+        heal();
+        members().stream().filter(ClusterMember::isPaused).forEach(ClusterMember::resume);
+        restartAll();
+        HistoryVerifier verdict = HistoryVerifier.on(running);
+        problems.addAll(verdict.problems());
+        if (problems.isEmpty()) {
+            problems.addAll(wrongHashes(verdict.lastRevision(), verdict.hash()));
+        }
+        System.out.printf("%s: %s; faults seen: %s%n", story, verdict.figures(), faults);
+        if (!problems.isEmpty()) {
+            throw new AssertionError("seed " + SEED + ":\n" + String.join("\n", problems));
+        }
+        return verdict;
+    }
+
+    private List<String> wrongHashes(long revision, int expected) {
+        List<String> wrong = new ArrayList<>();
+        for (ClusterMember member : members()) {
+            int actual = Await.seldom("hash of " + member + " at " + revision, PATIENCE, () -> {
+                var hash = member.hash(revision);
+                return hash.isPresent() ? Optional.of(hash.getAsInt()) : Optional.empty();
+            });
+            if (actual != expected) {
+                wrong.add("%s has hash %08x at %d, but what the clients saw has %08x"
+                        .formatted(member, actual, revision, expected));
+            }
+        }
+        return wrong;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (ensemble == null) {
+            return;
+        }
+        boolean failed = context.getExecutionException().isPresent();
+        if (failed || KEEP_LOGS) {
+            ensemble.keepLogs(context);
+        }
+        if (failed) {
+            close();
+        } else {
+            ensemble.giveBack(context);
+        }
+    }
+
+    /** Kills everything that was started and removes what it left behind. */
+    @Override
+    public void close() {
+        if (load != null) {
+            load.abandon();
+        }
+        ensemble().close();
+    }
+}

@@ -1,0 +1,53 @@
+package io.actd.multijvm.cluster;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/** Counts the faults and administrative changes that took effect; safe for use by many threads. */
+final class FaultCounters {
+    /** A kind of fault or change. */
+    enum Kind {
+        KILL("killed"),
+        POWER_LOST("power lost"),
+        POWER_LOST_EVERYWHERE("power lost everywhere"),
+        STOP("stopped"),
+        PAUSE("paused"),
+        CUT("network cut"),
+        PACKETS_LOST("packets lost or late"),
+        LEADER_MOVED("leadership moved"),
+        DISK_FULL("disk full"),
+        DISK_ERRORS("disk failing"),
+        DISK_SLOW("disk slow"),
+        DISK_LOST("disk lost"),
+        LOG_DAMAGED("bits flipped in logs and stores"),
+        CLOCK_JUMP("clock wrong"),
+        WIPE("disk emptied"),
+        REMOVE("member removed"),
+        ADD("member added");
+
+        private final String row;
+
+        Kind(String row) {
+            this.row = row;
+        }
+
+        /** The row of {@code docs/proof.md} that counts it. */
+        String row() {
+            return row;
+        }
+    }
+
+    private final Map<Kind, Integer> seen = new EnumMap<>(Kind.class); // guarded by this
+
+    synchronized void saw(Kind kind) {
+        seen.merge(kind, 1, Integer::sum);
+    }
+
+    /** The counts since the previous call. */
+    synchronized Map<Kind, Integer> take() {
+        Map<Kind, Integer> taken = new EnumMap<>(Kind.class);
+        taken.putAll(seen);
+        seen.clear();
+        return taken;
+    }
+}

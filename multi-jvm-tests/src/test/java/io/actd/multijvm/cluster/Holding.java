@@ -1,8 +1,0 @@
-package io.actd.multijvm.cluster;
-
-/** The data that a member keeps on its small disk; the rest is on the machine's disk. */
-public enum Holding {
-    LOG_AND_STORE,
-    LOG,
-    STORE
-}

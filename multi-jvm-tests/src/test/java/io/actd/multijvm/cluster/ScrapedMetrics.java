@@ -1,0 +1,82 @@
+package io.actd.multijvm.cluster;
+
+import io.actd.multijvm.client.Await;
+import io.actd.multijvm.server.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+
+/**
+ * The metrics page of a member.
+ *
+ * @param text the page, empty if the member does not answer
+ */
+public record ScrapedMetrics(String text) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** The present metrics. */
+    public static ScrapedMetrics of(ServerProcess process) {
+        return new ScrapedMetrics(page(process).map(HttpResponse::body).orElse(""));
+    }
+
+    /** The metrics as soon as the member answers. */
+    public static ScrapedMetrics await(ServerProcess process, Duration timeout) {
+        String name = "figures of " + process.config().name();
+        return Await.seldom(name, timeout, () -> Optional.of(of(process))
+                .filter(page -> !page.text().isEmpty()));
+    }
+
+    /** The time in the date header of the member's answers, if it answers. */
+    static Optional<Instant> date(ServerProcess process) {
+        return page(process)
+                .flatMap(answer -> answer.headers().firstValue("date"))
+                .map(date -> ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                        .toInstant());
+    }
+
+    private static Optional<HttpResponse<String>> page(ServerProcess process) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + process.endpoint() + "/metrics"))
+                .timeout(TIMEOUT)
+                .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            return Optional.of(client.send(request, HttpResponse.BodyHandlers.ofString()));
+        } catch (IOException notNow) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The mean of the values that a histogram without labels observed since then; empty if there were none. */
+    Optional<Double> meanSince(ScrapedMetrics then, String histogram) {
+        Optional<Double> count = increase(then, histogram + "_count").filter(observed -> observed > 0);
+        return count.flatMap(n -> increase(then, histogram + "_sum").map(sum -> sum / n));
+    }
+
+    private Optional<Double> increase(ScrapedMetrics then, String name) {
+        return value(name).flatMap(now -> then.value(name).map(before -> now - before));
+    }
+
+    /** The sum of a metric over all its labels; 0 if it has no value yet. */
+    double sum(String name) {
+        return text.lines()
+                .filter(line -> line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    /** The value of a counter or gauge; the name includes its labels, written as on the page. */
+    public Optional<Double> value(String name) {
+        return text.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .map(line -> Double.parseDouble(line.substring(name.length() + 1)))
+                .findFirst();
+    }
+}

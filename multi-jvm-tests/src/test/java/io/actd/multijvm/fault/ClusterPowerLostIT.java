@@ -1,0 +1,26 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class ClusterPowerLostIT {
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    @Test
+    void allLosePowerAtOnce_startAgain_withEverythingAcknowledged() {
+        Load load = cluster.onDisksThatForget().start(3).load();
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            load.awaitWrites(300);
+            cluster.losePowerEverywhere();
+            cluster.restartAll();
+            load.awaitWrites(100);
+        }
+    }
+}

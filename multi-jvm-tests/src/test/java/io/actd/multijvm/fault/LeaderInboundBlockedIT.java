@@ -1,0 +1,35 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.DowntimeLimit;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Load;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class LeaderInboundBlockedIT {
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    // one-way cut; thesis §6.2: the leader must step down by itself, because the others still receive its heartbeats
+    @Test
+    void nothingReachesTheLeader_itGivesUp_andAnotherTakesOver() {
+        Load load = cluster.start(3).load().probe();
+        DowntimeLimit bound = DowntimeLimit.writesAreBackWithin(Duration.ofSeconds(2)); // 2 × election timeout
+        for (int i = 0; i < FaultCluster.times(1) || bound.wantsMoreThan(i); i++) {
+            ClusterMember old = cluster.leader();
+            bound.measure(load, () -> cluster.isolateInbound(old));
+            assertNotEquals(old, cluster.leader());
+            cluster.heal();
+            load.awaitWrites(200);
+        }
+        bound.check();
+    }
+}

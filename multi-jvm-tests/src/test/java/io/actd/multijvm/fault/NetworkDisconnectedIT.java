@@ -1,0 +1,32 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class NetworkDisconnectedIT {
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    // neither the other members nor the clients of the old leader get an error from the network
+    @Test
+    void machineOfTheLeaderIsSilent_anotherTakesOver_andTheOldOneComesBack() {
+        Load load = cluster.onCables().start(3).load();
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            ClusterMember old = cluster.leader();
+            cluster.pullCable(old);
+            load.awaitWrites(200);
+            assertNotEquals(old, cluster.leader());
+            cluster.heal();
+            load.awaitWrites(200);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.actd.multijvm.fault;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Load;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Tag("soak")
+@Isolated
+class RingPartitionIT {
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    // raft §5.3: a member gets no answer from the member it can reach, so no member wins a majority
+    @Test
+    void eachHearsOnlyTheOneBefore_nothingIsWritten_untilTheNetworkIsWhole() {
+        Load load = cluster.start(3).load();
+        for (int i = 0; i < FaultCluster.times(1); i++) {
+            cluster.ring();
+            assertTrue(load.standsStill(Duration.ofSeconds(3)));
+            cluster.heal();
+            load.awaitWrites(200);
+        }
+    }
+}

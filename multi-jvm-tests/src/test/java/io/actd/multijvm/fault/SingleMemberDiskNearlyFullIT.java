@@ -1,0 +1,49 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.cluster.SmallDiskContent;
+import io.actd.multijvm.load.DiskSpaceClient;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Order(Integer.MAX_VALUE) // needs processes of its own
+@Isolated
+@Tag("soak")
+class SingleMemberDiskNearlyFullIT {
+    /** Less than the reserve, but more than LevelDB needs. */
+    private static final int NEARLY_FULL = 200;
+
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    // spec MT-3, MT-4, MT-7: requests that need no space still succeed, also after a restart
+    @Test
+    void nearlyFullDisk_letsEverythingPassThatTakesNoSpace() {
+        ClusterMember member =
+                cluster.onDisksOf(768, SmallDiskContent.LOG_AND_STORE).start(1).leader();
+        try (DiskSpaceClient client = new DiskSpaceClient(member)) {
+            client.takesSpace();
+        }
+        cluster.fillDisk(member, NEARLY_FULL);
+        cluster.awaitNoSpaceAlarm(member);
+        member.kill();
+        member.restart();
+        cluster.awaitNoSpaceAlarm(member);
+        try (DiskSpaceClient client = new DiskSpaceClient(member)) {
+            client.isRefusedSpace();
+            client.hasItsSpace();
+            client.givesSpaceBack();
+            cluster.disarm(member);
+            cluster.awaitNoSpaceAlarm(member); // the disk is still nearly full, so the alarm comes back
+            cluster.freeDisk(member);
+            client.isRefusedSpace();
+            cluster.disarm(member);
+            client.takesSpace();
+            client.hasItsSpace();
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.actd.multijvm.fault;
+
+import io.actd.multijvm.cluster.ClusterMember;
+import io.actd.multijvm.cluster.FaultCluster;
+import io.actd.multijvm.load.Load;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+@Tag("soak")
+class WalCorruptedIT {
+    @RegisterExtension
+    final FaultCluster cluster = new FaultCluster();
+
+    // track record D12, D15: a member never cuts its log silently and never votes with damaged state
+    @Test
+    void oneBitOfAFollowersLog_isNoticed_andTheMemberReplacedWithoutAnOperator() {
+        Load load = cluster.start(3).load().awaitWrites(300);
+        ClusterMember damaged = cluster.followers().get(0);
+        damaged.kill();
+        damaged.flipBitInLog();
+        damaged.tellsOfItsLog_andIsReplaced();
+        load.awaitWrites(200);
+    }
+}

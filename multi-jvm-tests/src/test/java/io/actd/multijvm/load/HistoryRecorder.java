@@ -1,0 +1,195 @@
+package io.actd.multijvm.load;
+
+import com.google.protobuf.Message;
+import io.actd.multijvm.client.EtcdClient;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.Operation;
+import io.actd.testkit.check.UnavailabilityDetector;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The requests and answers of all clients of a story; safe for use by many threads. */
+public final class HistoryRecorder {
+    /** Status codes that a server uses only for requests that it did not execute. */
+    private static final Set<Status.Code> REFUSALS = Set.of(
+            Status.Code.INVALID_ARGUMENT,
+            Status.Code.NOT_FOUND,
+            Status.Code.FAILED_PRECONDITION,
+            Status.Code.OUT_OF_RANGE);
+
+    /** Errors that also mean that the request was not executed, although their status codes have other meanings, too. */
+    private static final Set<String> REFUSED_FOR_NOW =
+            Set.of("etcdserver: too many requests", "etcdserver: mvcc: database space exceeded");
+
+    private final List<Operation> operations = new ArrayList<>(); // guarded by this
+    private final List<Long> writesDone = new ArrayList<>(); // guarded by this; times, ascending
+    private final List<Event> earlierLog = new ArrayList<>(); // guarded by this
+    private final Set<Long> mayExpire = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger clients = new AtomicInteger();
+    private int fromEarlierStories; // guarded by this; number of their operations
+    private long markNanos; // guarded by this
+    private int writesSinceMark; // guarded by this
+
+    /** Makes the call and records it. */
+    <Q extends Message, R extends Message> CallOutcome call(
+            int client, String server, EtcdClient connection, MethodDescriptor<Q, R> method, Q request) {
+        long begin = System.nanoTime();
+        try {
+            R response = connection.call(method, request);
+            answered(client, server, request, begin, response);
+            return CallOutcome.ANSWERED;
+        } catch (StatusRuntimeException e) {
+            return failed(client, server, request, begin, e.getStatus());
+        }
+    }
+
+    /** Records an answer that has just come. */
+    void answered(int client, String server, Message request, long begin, Message response) {
+        long end = System.nanoTime();
+        add(new Operation(client, server, request, begin, end, new Operation.Answered(response)));
+    }
+
+    /** Records a failure that has just come, and returns whether it is a refusal. */
+    CallOutcome failed(int client, String server, Message request, long begin, Status status) {
+        String why = Optional.ofNullable(status.getDescription()).orElse("");
+        boolean refused = REFUSALS.contains(status.getCode()) || REFUSED_FOR_NOW.contains(why);
+        if (refused) {
+            add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Refused(why)));
+        } else if (!(request instanceof RangeRequest)) { // a read without an answer proves nothing
+            add(new Operation(client, server, request, begin, Long.MAX_VALUE, new Operation.Unknown()));
+        }
+        return refused ? CallOutcome.REFUSED : CallOutcome.UNKNOWN;
+    }
+
+    private synchronized void add(Operation operation) {
+        operations.add(operation);
+        if (operation.outcome() instanceof Operation.Answered && isWrite(operation)) {
+            writesDone.add(System.nanoTime());
+            if (operation.callNanos() >= markNanos) {
+                writesSinceMark++;
+            }
+        }
+    }
+
+    /** Whether the operation counts as a write. Deletes and revocations do not, because they also succeed on a full disk. */
+    private static boolean isWrite(Operation operation) {
+        return operation.request() instanceof PutRequest || operation.request() instanceof TxnRequest;
+    }
+
+    /** The newest revision known to be compacted; -1 if there was no compaction. */
+    synchronized long compacted() {
+        return operations.stream()
+                .filter(operation -> operation.request() instanceof CompactionRequest)
+                .filter(operation -> switch (operation.outcome()) {
+                    case Operation.Answered answered -> true;
+                    case Operation.Refused refused -> refused.why().equals(EtcdError.COMPACTED.text());
+                    case Operation.Unknown unknown -> false;
+                })
+                .mapToLong(operation -> ((CompactionRequest) operation.request()).getRevision())
+                .max()
+                .orElse(-1);
+    }
+
+    /** A new client number. */
+    int nextClient() {
+        return clients.getAndIncrement();
+    }
+
+    /** Notes that this lease may expire from now on. */
+    void granted(long lease) {
+        mayExpire.add(lease);
+    }
+
+    Set<Long> mayExpire() {
+        return Set.copyOf(mayExpire);
+    }
+
+    /** Ends a story without violations: keeps its writes for the next story and drops its reads. */
+    public synchronized void endStory(List<Event> log) {
+        earlierLog.clear();
+        earlierLog.addAll(log);
+        operations.removeIf(operation -> operation.request() instanceof RangeRequest);
+        fromEarlierStories = operations.size();
+    }
+
+    /** The newest revision of earlier stories. The watches of this story begin after it. */
+    synchronized long logged() {
+        return earlierLog.isEmpty()
+                ? 1
+                : earlierLog.get(earlierLog.size() - 1).getKv().getModRevision();
+    }
+
+    /** The log of earlier stories and this one. */
+    synchronized List<Event> log(List<Event> ofThisStory) {
+        List<Event> log = new ArrayList<>(earlierLog);
+        log.addAll(ofThisStory);
+        return log;
+    }
+
+    /** The number of operations of this story that were answered or refused, so that they can be checked. */
+    public synchronized int count() {
+        return (int) ofThisStory().stream()
+                .filter(operation -> !(operation.outcome() instanceof Operation.Unknown))
+                .count();
+    }
+
+    /** The operations of this story. */
+    synchronized List<Operation> ofThisStory() {
+        return List.copyOf(operations.subList(fromEarlierStories, operations.size()));
+    }
+
+    /** The newest revision in any answer. */
+    public synchronized long lastRevision() {
+        return operations.stream()
+                .map(Operation::outcome)
+                .filter(Operation.Answered.class::isInstance)
+                .mapToLong(outcome -> Operation.revision(((Operation.Answered) outcome).response()))
+                .max()
+                .orElse(1);
+    }
+
+    /** Starts {@link #writesSinceMark} again from 0. */
+    synchronized void mark() {
+        markNanos = System.nanoTime();
+        writesSinceMark = 0;
+    }
+
+    /** The number of acknowledged writes that began after the mark. */
+    synchronized int writesSinceMark() {
+        return writesSinceMark;
+    }
+
+    /** The 99th percentile of the latency of acknowledged writes that began after the mark, in milliseconds. */
+    synchronized double p99SinceMark() {
+        double[] millis = ofThisStory().stream()
+                .filter(operation -> operation.callNanos() >= markNanos)
+                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .filter(HistoryRecorder::isWrite)
+                .mapToDouble(operation -> (operation.returnNanos() - operation.callNanos()) / 1e6)
+                .sorted()
+                .toArray();
+        return millis.length == 0 ? 0 : millis[millis.length * 99 / 100];
+    }
+
+    synchronized List<Operation> operations() {
+        return List.copyOf(operations);
+    }
+
+    /** The longest time within these bounds in which no write was acknowledged. */
+    synchronized long longestSilenceNanos(long from, long to) {
+        return UnavailabilityDetector.longest(
+                writesDone.stream().mapToLong(Long::longValue).toArray(), from, to);
+    }
+}

@@ -1,0 +1,35 @@
+package io.actd.multijvm.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.actd.protocol.api.PutRequest;
+import io.actd.testkit.check.Operation;
+import io.grpc.Status;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HistoryRecorderTest {
+    private static final PutRequest PUT = PutRequest.getDefaultInstance();
+
+    private final HistoryRecorder recording = new HistoryRecorder();
+
+    private CallOutcome failed(Status status) {
+        return recording.failed(0, "m1", PUT, System.nanoTime(), status);
+    }
+
+    @Test
+    void putThatFindsNoSpace_isRefused_andNotAnswered() {
+        Status noSpace = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
+        assertEquals(CallOutcome.REFUSED, failed(noSpace));
+        assertEquals(
+                List.of(new Operation.Refused("etcdserver: mvcc: database space exceeded")),
+                recording.operations().stream().map(Operation::outcome).toList());
+        assertEquals(0, recording.writesSinceMark());
+    }
+
+    @Test
+    void putThatTookTooLong_mayHaveBeenDone() {
+        assertEquals(CallOutcome.UNKNOWN, failed(Status.DEADLINE_EXCEEDED));
+        assertEquals(1, recording.operations().size());
+    }
+}

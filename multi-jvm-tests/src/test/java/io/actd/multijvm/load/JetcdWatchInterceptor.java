@@ -1,0 +1,115 @@
+package io.actd.multijvm.load;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.actd.protocol.api.WatchGrpc;
+import io.actd.protocol.api.WatchResponse;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.KeyRange;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Records the requests and answers of jetcd's watch; safe for use by many threads.
+ *
+ * <p>jetcd 0.8.5 may skip events after a broken connection. When a watch is created, it takes the revision in the header as
+ * the next revision to ask for, although earlier events may still come ({@code WatchImpl.WatcherImpl.onNext}). If the
+ * connection breaks before they come, jetcd never asks for them. This class finds such gaps, which are not actd's fault.
+ */
+final class JetcdWatchInterceptor implements ClientInterceptor {
+    private final List<Part> parts = new ArrayList<>(); // guarded by this, like the parts themselves
+
+    /** The answers to one creation of the watch. */
+    private static final class Part {
+        private final List<History.Answer> answers = new ArrayList<>();
+        private long from; // start revision asked for; 0 before the request
+        private long last; // revision of the last event; 0 if none came
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        ClientCall<Q, R> call = next.newCall(method, options);
+        return method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())
+                ? new Heard<>(call)
+                : call;
+    }
+
+    private final class Heard<Q, R> extends SimpleForwardingClientCall<Q, R> {
+        private final Part part = new Part();
+
+        Heard(ClientCall<Q, R> call) {
+            super(call);
+        }
+
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+            super.start(
+                    new SimpleForwardingClientCallListener<>(listener) {
+                        @Override
+                        public void onMessage(R answer) {
+                            answered(part, ((MessageLite) answer).toByteString());
+                            super.onMessage(answer);
+                        }
+                    },
+                    headers);
+        }
+
+        @Override
+        public void sendMessage(Q request) {
+            if (request instanceof io.etcd.jetcd.api.WatchRequest watch && watch.hasCreateRequest()) {
+                asked(part, watch.getCreateRequest().getStartRevision());
+            }
+            super.sendMessage(request);
+        }
+    }
+
+    private synchronized void asked(Part part, long from) {
+        part.from = from;
+        parts.add(part);
+    }
+
+    private synchronized void answered(Part part, ByteString bytes) {
+        try {
+            WatchResponse answer = WatchResponse.parseFrom(bytes);
+            part.answers.add(new History.Answer(System.nanoTime(), answer));
+            if (answer.getEventsCount() > 0) {
+                part.last =
+                        answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision();
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The parts as watches, for the checker. */
+    synchronized List<History.Watch> parts() {
+        return parts.stream()
+                .map(part -> new History.Watch(KeyRange.ZERO, KeyRange.ZERO, part.from, part.answers))
+                .toList();
+    }
+
+    /** The missing revisions that jetcd never asked for. */
+    synchronized Set<Long> skipped() {
+        Set<Long> skipped = new HashSet<>();
+        long last = parts.isEmpty() ? 0 : parts.get(0).from - 1;
+        for (Part part : parts) {
+            for (long revision = last + 1; revision < part.from; revision++) {
+                skipped.add(revision);
+            }
+            last = Math.max(last, part.last);
+        }
+        return skipped;
+    }
+}

@@ -1,0 +1,51 @@
+package io.actd.multijvm.load;
+
+import io.actd.testkit.check.LeaseHistory;
+import io.actd.testkit.check.LeaseHistory.Renewal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The history of one lease as its holder saw it. Times are nanoseconds of one clock.
+ *
+ * @param renewals the grant and each successful keep-alive
+ * @param lastTriedNanos end of the last attempt to renew: there was no renewal later
+ * @param refusedNanos when a renewal was answered with "no such lease"; {@link LeaseHistory#NEVER} if never
+ */
+record LeaseObservations(long lease, int ttlSeconds, List<Renewal> renewals, long lastTriedNanos, long refusedNanos) {
+
+    /** The history of a new lease. */
+    static LeaseObservations granted(long lease, int ttlSeconds, long sentNanos, long answeredNanos) {
+        List<Renewal> first = List.of(new Renewal(sentNanos, answeredNanos));
+        return new LeaseObservations(lease, ttlSeconds, first, answeredNanos, LeaseHistory.NEVER);
+    }
+
+    LeaseObservations renewed(long sentNanos, long answeredNanos) {
+        List<Renewal> more = new ArrayList<>(renewals);
+        more.add(new Renewal(sentNanos, answeredNanos));
+        return new LeaseObservations(lease, ttlSeconds, List.copyOf(more), answeredNanos, refusedNanos);
+    }
+
+    LeaseObservations tried(long endNanos) {
+        return new LeaseObservations(lease, ttlSeconds, renewals, endNanos, refusedNanos);
+    }
+
+    LeaseObservations refused(long answeredNanos) {
+        return new LeaseObservations(lease, ttlSeconds, renewals, lastTriedNanos, answeredNanos);
+    }
+
+    boolean isRefused() {
+        return refusedNanos != LeaseHistory.NEVER;
+    }
+
+    long ttlNanos() {
+        return TimeUnit.SECONDS.toNanos(ttlSeconds);
+    }
+
+    /** The history in the form that the checkers use. */
+    LeaseHistory story(long deletedNanos) {
+        String key = LeaseRecorder.key(lease).toStringUtf8();
+        return new LeaseHistory(lease, key, ttlNanos(), renewals, false, lastTriedNanos, refusedNanos, deletedNanos);
+    }
+}

@@ -1,0 +1,77 @@
+package io.actd.multijvm.load;
+
+import com.google.protobuf.ByteString;
+import io.actd.protocol.mvcc.Event;
+import io.actd.testkit.check.History;
+import io.actd.testkit.check.LeaseChecker;
+import io.actd.testkit.check.LeaseExpiryChecker;
+import io.actd.testkit.check.LeaseHistory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Records for every lease of a story how it was held, and when a watch showed that its key was deleted. */
+final class LeaseRecorder {
+    private static final String PREFIX = "lease/";
+
+    private final Map<Long, LeaseObservations> lives = new ConcurrentHashMap<>();
+    private final Map<Long, Long> deletedNanos = new ConcurrentHashMap<>();
+
+    /** The key that lives as long as the lease. */
+    static ByteString key(long lease) {
+        return ByteString.copyFromUtf8(PREFIX + lease);
+    }
+
+    void note(LeaseObservations life) {
+        lives.put(life.lease(), life);
+    }
+
+    /** The newest record of a lease. */
+    LeaseObservations life(long lease) {
+        LeaseObservations life = lives.get(lease);
+        if (life == null) {
+            throw new IllegalArgumentException("never granted: " + lease);
+        }
+        return life;
+    }
+
+    /** Every watch reports every event here. For each deletion the first report counts. */
+    void saw(Event event) {
+        String key = event.getKv().getKey().toStringUtf8();
+        if (event.getType() == Event.EventType.DELETE && key.startsWith(PREFIX)) {
+            long lease = Long.parseLong(key.substring(PREFIX.length()));
+            if (lives.containsKey(lease)) { // the lease is from this story
+                deletedNanos.merge(lease, System.nanoTime(), Math::min);
+            }
+        }
+    }
+
+    /** The number of leases whose key was deleted. */
+    int ended() {
+        return deletedNanos.size();
+    }
+
+    /** Describes each lease that ended too early, was renewed after its end, or left a key (spec L-2, L-4, L-5). */
+    List<String> wrong(History history) {
+        return LeaseChecker.check(history, stories(), 1).stream()
+                .map(Object::toString)
+                .toList();
+    }
+
+    /**
+     * Finds the leases that ended too late.
+     *
+     * @param election time that a new leader adds to the whole time to live
+     * @param grace time that a leader may take to end a lease that is due
+     */
+    LeaseExpiryChecker.Result late(History history, Duration election, Duration grace, long nowNanos) {
+        return LeaseExpiryChecker.check(history, stories(), election, grace, nowNanos);
+    }
+
+    private List<LeaseHistory> stories() {
+        return lives.values().stream()
+                .map(life -> life.story(deletedNanos.getOrDefault(life.lease(), LeaseHistory.NEVER)))
+                .toList();
+    }
+}

@@ -1,0 +1,33 @@
+package io.actd.multijvm.load;
+
+import java.util.Locale;
+
+/**
+ * The results of many requests.
+ *
+ * @param answered number of requests that succeeded
+ * @param refused number of requests that the server did not execute; the outcome of the rest is unknown
+ * @param nanos time from the first request to the end of the last
+ */
+public record LoadResult(int answered, int refused, int sent, long nanos) {
+    /** The ratio of this pace to another, in answers a second. */
+    public double of(LoadResult other) {
+        return perSecond() / other.perSecond();
+    }
+
+    /** The faster of the two, in answers a second. */
+    public LoadResult faster(LoadResult other) {
+        return other.of(this) > 1 ? other : this;
+    }
+
+    /** Answers a second. */
+    public double perSecond() {
+        return answered * 1e9 / nanos;
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                Locale.ROOT, "%d of %d answered, %d refused, %.0f/s", answered, sent, refused, perSecond());
+    }
+}

@@ -1,0 +1,89 @@
+package io.actd.multijvm.load;
+
+import com.google.protobuf.Message;
+import io.actd.multijvm.client.EtcdClient;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client on one thread. It uses one server at a time, and goes to the next after a call of unknown outcome.
+ *
+ * <p>A client with a single server connects to the same server again.
+ */
+final class RecordingClient implements AutoCloseable {
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(30);
+
+    private final int number;
+    private final List<ServerEndpoint> servers;
+    private final HistoryRecorder recording;
+    private int at;
+    private @Nullable EtcdClient connection;
+    private String identity = "";
+
+    RecordingClient(int number, List<ServerEndpoint> servers, int first, HistoryRecorder recording) {
+        this.number = number;
+        this.servers = servers;
+        this.at = first % servers.size();
+        this.recording = recording;
+    }
+
+    int number() {
+        return number;
+    }
+
+    HistoryRecorder recording() {
+        return recording;
+    }
+
+    /** Repeats the step until told to end. The step returns whether the connection is still usable. */
+    void repeat(BooleanSupplier step, BooleanSupplier ended) {
+        try (this) {
+            while (!ended.getAsBoolean()) {
+                if (!step.getAsBoolean()) {
+                    moveOn();
+                }
+            }
+        }
+    }
+
+    /** Makes the call and records it. */
+    <Q extends Message, R extends Message> CallOutcome call(MethodDescriptor<Q, R> method, Q request) {
+        return recording.call(number, identity(), connection(), method, request);
+    }
+
+    /** The current connection, for calls that are not recorded. */
+    EtcdClient connection() {
+        EtcdClient open = connection;
+        if (open == null) {
+            ServerEndpoint server = servers.get(at);
+            open = server.connect();
+            identity = server.identity();
+            connection = open;
+        }
+        return open;
+    }
+
+    private String identity() {
+        connection();
+        return identity;
+    }
+
+    /** Goes to the next server after a short pause. */
+    void moveOn() {
+        close();
+        at = (at + 1) % servers.size();
+        LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+    }
+
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.actd.multijvm.server;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a program to its end. */
+public final class ExternalCommand {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Longer timeouts for etcdctl: its defaults of five and two seconds are too short on a busy machine. */
+    private static final Map<String, String> PATIENT_ETCDCTL =
+            Map.of("ETCDCTL_COMMAND_TIMEOUT", "20s", "ETCDCTL_DIAL_TIMEOUT", "10s");
+
+    private ExternalCommand() {}
+
+    /** The exit code and the output. */
+    public record Result(int exitCode, String out, String err) {
+        /** The standard output followed by the error output. */
+        public String all() {
+            return out + err;
+        }
+    }
+
+    /** Runs the command with this additional environment and input. Kills it and fails after half a minute. */
+    public static Result run(List<String> words, Map<String, String> environment, String input) {
+        Path out = temporary();
+        Path err = temporary();
+        try {
+            ProcessBuilder builder =
+                    new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
+            builder.environment().putAll(PATIENT_ETCDCTL);
+            builder.environment().putAll(environment);
+            Process process = builder.start();
+            try (var in = process.getOutputStream()) {
+                in.write(input.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException endedBeforeReading) {
+                process.onExit();
+            }
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+                throw new AssertionError(words + " does not end:\n" + Files.readString(out) + Files.readString(err));
+            }
+            return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            out.toFile().delete();
+            err.toFile().delete();
+        }
+    }
+
+    private static Path temporary() {
+        try {
+            return Files.createTempFile("actd-e2e-", ".out");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

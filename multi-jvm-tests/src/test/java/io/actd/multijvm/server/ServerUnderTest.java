@@ -1,0 +1,27 @@
+package io.actd.multijvm.server;
+
+import io.actd.testkit.Etcd;
+import java.util.List;
+
+/** A program that runs as the server. The system property {@code target} chooses the program under test. */
+public enum ServerUnderTest {
+    ACTD,
+    /** The earlier build of {@code ./earlier}, from which tests upgrade members. */
+    EARLIER_ACTD,
+    /** The etcd version whose API actd serves. */
+    ETCD;
+
+    /** The program under test: actd, or etcd with {@code -Dtarget=etcd}. */
+    public static ServerUnderTest underTest() {
+        return valueOf(System.getProperty("target", "actd").toUpperCase(java.util.Locale.ROOT));
+    }
+
+    /** The command that starts the program, without flags. */
+    public List<String> command() {
+        return switch (this) {
+            case ACTD -> List.of(System.getProperty("actd.command", "../bin/actd"));
+            case EARLIER_ACTD -> List.of(PreviousBuild.home() + "/bin/actd");
+            case ETCD -> List.of(Etcd.program("etcd"));
+        };
+    }
+}

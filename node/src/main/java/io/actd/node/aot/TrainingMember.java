@@ -1,0 +1,139 @@
+package io.actd.node.aot;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** A member of the training run: a process on loopback. */
+final class TrainingMember implements AutoCloseable {
+    private static final String HOST = "127.0.0.1";
+    private static final String READY = "ready to serve client requests";
+    private static final long STOP_SECONDS = 120;
+
+    /** From here on the system hands out ports, so such a port could be taken before a player binds it. */
+    private static final int SYSTEM_PORTS = 32_000;
+
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(12_000, SYSTEM_PORTS - 100));
+
+    private final String name;
+    private final String launcher;
+    private final Path work;
+    private final String jvmOption;
+    private final TrainingDeadline deadline;
+    private final int clientPort;
+    private final int peerPort;
+    private @Nullable Process process;
+
+    /** @param jvmOption for its JVM, besides what the launcher and the environment give */
+    TrainingMember(String name, String launcher, Path work, String jvmOption, TrainingDeadline deadline)
+            throws IOException {
+        this.name = name;
+        this.launcher = launcher;
+        this.work = work;
+        this.jvmOption = jvmOption;
+        this.deadline = deadline;
+        this.clientPort = freePort();
+        this.peerPort = freePort();
+    }
+
+    private static int freePort() throws IOException {
+        while (true) {
+            int port = NEXT_PORT.getAndIncrement();
+            try (var socket = new ServerSocket(port, 0, InetAddress.getByName(HOST))) {
+                return socket.getLocalPort();
+            } catch (BindException taken) {
+                if (port >= SYSTEM_PORTS) throw taken;
+            }
+        }
+    }
+
+    String peerUrl() {
+        return "http://" + HOST + ":" + peerPort;
+    }
+
+    /** As it stands in {@code --initial-cluster}. */
+    String inCluster() {
+        return name + "=" + peerUrl();
+    }
+
+    TrainingClient connect() {
+        return new TrainingClient(HOST + ":" + clientPort, deadline);
+    }
+
+    /** Makes a request over HTTP/1: a POST, or a GET if there is no body. */
+    void fetch(String path, String body) throws IOException {
+        var connection =
+                URI.create("http://" + HOST + ":" + clientPort + path).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setReadTimeout(Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
+        connection.setDoOutput(!body.isEmpty());
+        if (!body.isEmpty()) connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+        try (var answer = connection.getInputStream()) {
+            answer.readAllBytes();
+        }
+    }
+
+    /** Starts it, once more or for the first time, and waits until it serves clients. */
+    void start(String initialCluster, String state) throws IOException, InterruptedException {
+        var log = Files.createTempFile(work, name + "-", ".log");
+        var clientUrl = "http://" + HOST + ":" + clientPort;
+        var command = new ProcessBuilder(
+                        launcher,
+                        "--name=" + name,
+                        "--data-dir=" + work.resolve(name),
+                        "--listen-peer-urls=" + peerUrl(),
+                        "--initial-advertise-peer-urls=" + peerUrl(),
+                        "--listen-client-urls=" + clientUrl,
+                        "--advertise-client-urls=" + clientUrl,
+                        "--initial-cluster=" + initialCluster,
+                        "--initial-cluster-state=" + state)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        command.environment().merge("ACTD_JAVA_OPTS", jvmOption, (given, own) -> given + " " + own);
+        var started = command.start();
+        process = started;
+        // An interrupted build leaves no member running.
+        Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
+        deadline.await(name + "'s start", () -> {
+            if (!started.isAlive()) throw new IllegalStateException(name + " ended: " + read(log));
+            return read(log).contains(READY);
+        });
+    }
+
+    private static String read(Path log) {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Kills the process. */
+    void kill() throws InterruptedException {
+        if (process != null) process.destroyForcibly().waitFor();
+    }
+
+    /** Ends the process in good order: only then its JVM writes the cache. */
+    @Override
+    public void close() {
+        if (process == null) return;
+        process.destroy();
+        try {
+            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) process.destroyForcibly();
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

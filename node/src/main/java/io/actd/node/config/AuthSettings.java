@@ -1,0 +1,112 @@
+package io.actd.node.config;
+
+import io.actd.node.flag.BadValueException;
+import io.actd.node.flag.ConfigException;
+import io.actd.node.flag.FlagValues;
+import io.actd.node.flag.GoDuration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * How clients authenticate.
+ *
+ * @param simpleTokenLife empty: no simple tokens
+ * @param jwt empty: no signed tokens
+ * @param certificates the common name of a client's certificate is a user
+ * @param bcryptCost 4 to 31
+ */
+public record AuthSettings(
+        Optional<Duration> simpleTokenLife, Optional<Jwt> jwt, boolean certificates, int bcryptCost) {
+    private static final int DEFAULT_COST = 10;
+    private static final String FLAG = "--auth-token: ";
+
+    /**
+     * The settings in {@code --auth-token=jwt,…} (spec OP-118).
+     *
+     * @param method as RFC 7518 names it
+     * @param publicKey checks tokens; empty: it follows from the private key
+     * @param privateKey signs tokens, or the shared secret; empty: this member only checks
+     */
+    public record Jwt(String method, Optional<Path> publicKey, Optional<Path> privateKey, Duration life) {
+        private static final Duration DEFAULT_LIFE = Duration.ofMinutes(5);
+        private static final Set<String> METHODS = Set.of(
+                "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "HS256", "HS384",
+                "HS512", "EdDSA");
+
+        private boolean byMac() {
+            return method.startsWith("HS");
+        }
+
+        private static Jwt of(String text) throws ConfigException {
+            var options = options(text);
+            var method = options.getOrDefault("sign-method", "");
+            if (!METHODS.contains(method)) {
+                throw new ConfigException(FLAG + "sign-method must be one of "
+                        + String.join(", ", METHODS.stream().sorted().toList()) + ", not \"" + method + "\"");
+            }
+            var jwt = new Jwt(method, path(options, "pub-key"), path(options, "priv-key"), life(options));
+            if (jwt.byMac() && jwt.privateKey.isEmpty()) {
+                throw new ConfigException(FLAG + method + " needs the file of a secret as priv-key");
+            }
+            if (jwt.publicKey.isEmpty() && jwt.privateKey.isEmpty()) {
+                throw new ConfigException(FLAG + method + " needs a priv-key, or a pub-key to only check tokens");
+            }
+            return jwt;
+        }
+
+        private static Map<String, String> options(String text) throws ConfigException {
+            var options = new HashMap<String, String>();
+            for (var option : text.split(",", -1)) {
+                var pair = option.split("=", 2);
+                boolean known =
+                        Set.of("sign-method", "pub-key", "priv-key", "ttl").contains(pair[0]);
+                if (pair.length != 2 || !known || options.put(pair[0], pair[1]) != null) {
+                    throw new ConfigException(
+                            FLAG + "expected jwt,sign-method=…,pub-key=FILE,priv-key=FILE,ttl=5m, but \"" + option
+                                    + "\" is none of these, or there twice");
+                }
+            }
+            return options;
+        }
+
+        private static Optional<Path> path(Map<String, String> options, String name) {
+            return Optional.ofNullable(options.get(name))
+                    .filter(file -> !file.isEmpty())
+                    .map(Path::of);
+        }
+
+        private static Duration life(Map<String, String> options) throws ConfigException {
+            var text = options.get("ttl");
+            if (text == null) return DEFAULT_LIFE;
+            try {
+                var life = GoDuration.parse(text);
+                if (life.compareTo(Duration.ZERO) > 0) return life;
+            } catch (BadValueException e) {
+                throw new ConfigException(FLAG + "ttl: " + e.getMessage());
+            }
+            throw new ConfigException(FLAG + "ttl must be >0 (set to " + text + ")");
+        }
+    }
+
+    static AuthSettings of(FlagValues settings) throws ConfigException {
+        var kind = settings.text("auth-token");
+        boolean signed = kind.equals("jwt") || kind.startsWith("jwt,");
+        if (!signed && !kind.isEmpty() && !kind.equals("simple")) {
+            throw new ConfigException(FLAG + "expected simple or jwt,…, not \"" + kind + "\"");
+        }
+        var cost = settings.number("bcrypt-cost");
+        return new AuthSettings(
+                kind.equals("simple")
+                        ? Optional.of(Duration.ofSeconds(settings.number("auth-token-ttl")))
+                        : Optional.empty(),
+                signed
+                        ? Optional.of(Jwt.of(kind.equals("jwt") ? "" : kind.substring("jwt,".length())))
+                        : Optional.empty(),
+                settings.bool("client-cert-auth"),
+                cost < 4 || cost > 31 ? DEFAULT_COST : (int) cost);
+    }
+}

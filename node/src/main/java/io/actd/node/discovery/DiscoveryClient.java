@@ -1,0 +1,122 @@
+package io.actd.node.discovery;
+
+import com.google.protobuf.ByteString;
+import io.actd.node.config.DiscoveryFlags;
+import io.actd.protocol.api.AuthGrpc;
+import io.actd.protocol.api.AuthenticateRequest;
+import io.actd.protocol.api.KVGrpc;
+import io.actd.protocol.api.KVGrpc.KVBlockingStub;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.mvcc.KeyValue;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The running cluster in which founders store their names and find those of the others. Blocking; asks one endpoint after the
+ * other. One thread.
+ */
+final class DiscoveryClient implements AutoCloseable {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final DiscoveryFlags flags;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    /** Index of the endpoint that answered last. */
+    private int current;
+
+    /** @throws IOException if a file of the flags can not be used */
+    DiscoveryClient(DiscoveryFlags flags) throws IOException {
+        this.flags = flags;
+        for (var endpoint : flags.endpoints()) channels.add(channel(endpoint));
+    }
+
+    private ManagedChannel channel(String endpoint) throws IOException {
+        int scheme = endpoint.indexOf("://");
+        boolean plain = endpoint.startsWith("http://") || (scheme < 0 && !flags.secure());
+        var builder = NettyChannelBuilder.forTarget("dns:///" + endpoint.substring(scheme < 0 ? 0 : scheme + 3))
+                .withOption(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                        Math.toIntExact(flags.dialTimeout().toMillis()))
+                .keepAliveTime(flags.keepaliveTime().toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(flags.keepaliveTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        if (plain) return builder.usePlaintext().build();
+        var tls = GrpcSslContexts.forClient();
+        if (flags.anyCertificate()) tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        else if (flags.authority().isPresent())
+            tls.trustManager(flags.authority().get());
+        if (flags.certificate().isPresent() && flags.key().isPresent())
+            tls.keyManager(flags.certificate().get(), flags.key().get());
+        return builder.sslContext(tls.build()).build();
+    }
+
+    /** The pairs below that prefix, in the order of their creation. */
+    List<KeyValue> list(String prefix) {
+        var end = prefix.substring(0, prefix.length() - 1) + (char) (prefix.charAt(prefix.length() - 1) + 1);
+        var request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(prefix))
+                .setRangeEnd(ByteString.copyFromUtf8(end))
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(RangeRequest.SortOrder.ASCEND);
+        return call(kv -> kv.range(request.build())).getKvsList();
+    }
+
+    void put(String key, String value) {
+        var request = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(ByteString.copyFrom(value, StandardCharsets.UTF_8));
+        call(kv -> kv.put(request.build()));
+    }
+
+    /** @throws StatusRuntimeException of the last endpoint, if none answers */
+    private <R> R call(Function<KVBlockingStub, R> rpc) {
+        for (int tried = 1; ; tried++) {
+            try {
+                var channel = channels.get(current);
+                var login = MetadataUtils.newAttachHeadersInterceptor(authenticate(channel));
+                return rpc.apply(KVGrpc.newBlockingStub(channel)
+                        .withInterceptors(login)
+                        .withDeadlineAfter(flags.requestTimeout()));
+            } catch (StatusRuntimeException e) {
+                if (!isPassing(e) || tried == channels.size()) throw e;
+                current = (current + 1) % channels.size();
+            }
+        }
+    }
+
+    /** Returns the metadata with a new token; empty if the flags name no user. */
+    private Metadata authenticate(ManagedChannel channel) {
+        var metadata = new Metadata();
+        if (flags.user().isEmpty()) return metadata;
+        var request = AuthenticateRequest.newBuilder()
+                .setName(flags.user().get())
+                .setPassword(flags.password())
+                .build();
+        var auth = AuthGrpc.newBlockingStub(channel).withDeadlineAfter(flags.requestTimeout());
+        metadata.put(TOKEN, auth.authenticate(request).getToken());
+        return metadata;
+    }
+
+    /** Whether another endpoint, or the same one later, may answer. */
+    static boolean isPassing(StatusRuntimeException failure) {
+        var code = failure.getStatus().getCode();
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+}

@@ -1,0 +1,398 @@
+package io.actd.node.server;
+
+import io.actd.actors.bootstrap.BootstrapProtocol;
+import io.actd.actors.bootstrap.ClusterDescription;
+import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.bootstrap.JoinMessage.Founder;
+import io.actd.actors.bootstrap.JoinMessage.NotReady;
+import io.actd.actors.bootstrap.JoinMessage.Starting;
+import io.actd.actors.bootstrap.PeerIncarnations;
+import io.actd.actors.member.MemberRemovedException;
+import io.actd.node.config.InitialCluster;
+import io.actd.node.config.MemberIdentity;
+import io.actd.node.flag.ConfigException;
+import io.actd.persistence.identity.Incarnation;
+import io.actd.persistence.state.MemberIds;
+import io.actd.protocol.Feature;
+import io.actd.protocol.ServerVersion;
+import io.actd.protocol.api.Member;
+import io.actd.raft.LogRollbackException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the place of a member without a log (ADR 8): the member founds a cluster together with all others, or joins the cluster
+ * that they have. {@code --initial-cluster-state} does not choose between the two. With {@code existing}, the member also joins a
+ * cluster with another id. It asks until it has a place, and logs what it waits for.
+ */
+final class BootstrapOrJoin {
+    /** The identity of this member, and the history that its log will belong to. */
+    record Arrived(MemberIdentity identity, Incarnation history) {}
+
+    private record Heard(String from, int round, ClusterAnswer answer) {}
+
+    private record MemberOfHistory(long history, long memberId) {}
+
+    private static final Logger log = LoggerFactory.getLogger(BootstrapOrJoin.class);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration ASK_AGAIN = Duration.ofMillis(100);
+    /** The pause once all members have been heard and only have to learn that from each other. */
+    private static final Duration ASK_SOON = Duration.ofMillis(10);
+
+    private static final Duration SAY_AGAIN = Duration.ofSeconds(10);
+    private static final String WAITING = "waiting for other members: ";
+
+    private final InitialCluster cluster;
+    private final ClusterDirectoryClient enquiry;
+    private final long disk;
+    /** False if this member has been in a cluster: then it must not found another one. */
+    private final boolean mayFound;
+
+    private final MemberIdentity founder;
+    private final BootstrapProtocol founding;
+    private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
+    /** The members to which a question is under way. A member is named by its first URL. */
+    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    /** For each member that has responded to its last question, the URL at which it did. */
+    private final Map<String, String> respondedAt = new ConcurrentHashMap<>();
+
+    private final PeerIncarnations peers;
+    /** The members with this one's URLs of which some peer has said that they ran with another disk. */
+    private final Set<MemberOfHistory> ranBefore = new HashSet<>();
+
+    private long saidNanos = System.nanoTime();
+    private volatile String obstacle = "";
+    /** The member whose place this disk wants, because it waits for one or has lost its own; 0 until that is known. */
+    private volatile long seat;
+
+    /**
+     * @param disk identity of this member's disk, which has no log
+     * @param mayFound false if the member has lost its log, so that its cluster surely exists
+     */
+    BootstrapOrJoin(InitialCluster cluster, ClusterDirectoryClient enquiry, long disk, boolean mayFound) {
+        this.mayFound = mayFound;
+        this.cluster = cluster;
+        this.enquiry = enquiry;
+        this.disk = disk;
+        this.founder = cluster.founded();
+        this.peers = new PeerIncarnations(
+                cluster.others().stream().map(List::getFirst).toList());
+        var members = founder.all().stream().map(Member::getID).collect(Collectors.toSet());
+        this.founding = new BootstrapProtocol(founder.clusterId(), self(), disk, members);
+    }
+
+    private long self() {
+        return founder.self().getID();
+    }
+
+    /** The answer to other members that ask this one before it has a log. Any thread. */
+    ClusterAnswer answer() {
+        if (!mayFound) return NotReady.INSTANCE;
+        // The member that asks is there now, so it is asked at once instead of at the next turn.
+        cluster.others().stream()
+                .filter(urls -> !respondedAt.containsKey(urls.getFirst()))
+                .forEach(this::askLater);
+        return founding.answer();
+    }
+
+    /**
+     * Blocks until the identity of this member is settled.
+     *
+     * @throws StartupException if it can not be a member of that cluster
+     */
+    Arrived settle() throws StartupException {
+        askAll();
+        while (!founding.isFounded()) {
+            var next = next();
+            var arrived = next == null ? null : hear(next);
+            if (arrived != null) return arrived;
+            if (next == null) askAll();
+            logWaiting();
+        }
+        return new Arrived(founder, founding.history(System.currentTimeMillis()));
+    }
+
+    private @Nullable Heard next() throws StartupException {
+        var pause = founding.missing().isEmpty() ? ASK_SOON : ASK_AGAIN;
+        try {
+            return heard.poll(pause.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            throw new StartupException("interrupted", e);
+        }
+    }
+
+    private @Nullable Arrived hear(Heard next) throws StartupException {
+        var from = next.from();
+        switch (next.answer()) {
+            case NotReady notReady -> peers.responded(from, 0);
+            // Whether its cluster has this member's URLs is not known yet, so it counts whatever its cluster ID.
+            case Starting starting -> peers.responded(from, starting.history().id());
+            case Founder other -> {
+                peers.responded(from, 0);
+                if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
+                if (mayFound) founding.heard(next.round(), other);
+                if (next.round() != founding.round()) askAll();
+            }
+            case Described described -> {
+                founding.heardOfFounded(described.cluster().history().founders());
+                if (!founding.isFounded()) return onDescribed(from, described);
+            }
+        }
+        return null;
+    }
+
+    // ---- a cluster that is there
+
+    /** Whether the flags can mean this cluster; logs it if not. */
+    private boolean isOwnCluster(String from, long clusterId, Incarnation history) {
+        boolean own = cluster.isToJoin()
+                || clusterId == founder.clusterId()
+                || history.founders().containsKey(self());
+        if (!own) otherCluster(from, clusterId);
+        return own;
+    }
+
+    private @Nullable Arrived onDescribed(String from, Described described) throws StartupException {
+        var running = described.cluster();
+        if (!isOwnCluster(from, running.id(), running.history())) {
+            // A restore with other flags changes the cluster ID. A cluster that has this member's URLs may hold the
+            // real data.
+            peers.responded(from, cluster.self(running) == null ? 0 : running.historyId());
+            return null;
+        }
+        peers.responded(from, running.historyId());
+        var own = cluster.self(running);
+        if (own != null && running.standing(own, disk) == ClusterDescription.Standing.ANOTHER) {
+            ranBefore.add(new MemberOfHistory(running.historyId(), own.getID()));
+        }
+        if (peers.mayJoin(running.historyId(), described.hasLeader())) return join(from, described, own);
+        var histories = peers.histories();
+        if (histories.size() > 1) {
+            seat = 0;
+            obstructed(
+                    "the other members have different histories, and this member joins none of them: "
+                            + String.join("; ", histories)
+                            + ". Start the members with the wrong history with empty data directories, or stop them and restart this member");
+        }
+        return null;
+    }
+
+    /** @param own the member that has this one's peer URLs */
+    private @Nullable Arrived join(String from, Described described, @Nullable Member own) throws StartupException {
+        var running = described.cluster();
+        if (own == null) {
+            if (described.removed())
+                throw new StartupException(String.valueOf(new MemberRemovedException().getMessage()));
+            if (cluster.isToJoin()) return joinAsAdded(running);
+            obstructed("the cluster at " + from + " has no member with the peer URLs of this one; add it with "
+                    + "\"etcdctl member add\"");
+            return null;
+        }
+        return switch (running.standing(own, disk)) {
+            case ITS_OWN -> arrived(cluster.joined(running, own), running);
+            // The same backup, restored again, has the same history id and has forgotten that this member ran.
+            case ITS_FIRST ->
+                ranBefore.contains(new MemberOfHistory(running.historyId(), own.getID())) ? null : joinAsAdded(running);
+            case AWAITED -> {
+                checkAdded(running);
+                seat = own.getID();
+                askAll();
+                yield null;
+            }
+            case ANOTHER -> {
+                if (described.replacementRemoved())
+                    throw StartupException.because(
+                            new LogRollbackException(
+                                    "this disk belonged to a member that was removed, and was then put back to an earlier state"));
+                replaceLost(running, own);
+                yield null;
+            }
+        };
+    }
+
+    /** From now on each question also asks the others to replace the lost disk by this one, until they have done so. */
+    private void replaceLost(ClusterDescription running, Member own) throws StartupException {
+        var id = MemberIds.hex(own.getID());
+        var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
+        // The cluster's version must have this feature, and it can not rise while this member is away. Founders that
+        // told their disks have the feature in any case.
+        boolean unable = running.history().founders().isEmpty()
+                && !running.version().isEmpty()
+                && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
+        if (unable || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
+        seat = own.getID();
+        obstructed(
+                lost + "; waiting until the others, of which a majority must be there, have replaced it by this one");
+    }
+
+    private static String remedy(ClusterDescription running, Member own) {
+        var endpoints = running.members().stream()
+                .filter(member -> member.getID() != own.getID() && member.getClientURLsCount() > 0)
+                .map(member -> member.getClientURLs(0))
+                .collect(Collectors.joining(","));
+        var etcdctl = "\"etcdctl --endpoints=" + endpoints + " member ";
+        return "to replace it, type " + etcdctl + "remove " + MemberIds.hex(own.getID()) + "\" and " + etcdctl + "add "
+                + own.getName() + " --peer-urls=" + String.join(",", own.getPeerURLsList()) + "\", and start it again";
+    }
+
+    /** As a member that the cluster was told of before it was started (spec OP-35). */
+    private Arrived joinAsAdded(ClusterDescription running) throws StartupException {
+        return arrived(checkAdded(running), running);
+    }
+
+    private MemberIdentity checkAdded(ClusterDescription running) throws StartupException {
+        try {
+            var identity = cluster.joined(running);
+            if (isNewer(running.version())) throw new StartupException("incompatible with current running cluster");
+            return identity;
+        } catch (ConfigException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Arrived arrived(MemberIdentity identity, ClusterDescription running) {
+        log.atInfo()
+                .addKeyValue("cluster-id", MemberIds.hex(running.id()))
+                .addKeyValue(
+                        "members",
+                        running.members().stream()
+                                .map(Member::getID)
+                                .map(MemberIds::hex)
+                                .toList())
+                .log("found the cluster to join");
+        var history = running.history();
+        return new Arrived(identity, history.id() == 0 ? Incarnation.unnamed(running.id()) : history);
+    }
+
+    /** Whether the cluster has a later version, whose entries this member might not understand (spec OP-35). */
+    private static boolean isNewer(String clusterVersion) {
+        return !clusterVersion.isEmpty() && ServerVersion.parse(clusterVersion).compareTo(ServerVersion.CURRENT) > 0;
+    }
+
+    // ---- waiting
+
+    private void otherCluster(String from, long id) {
+        obstructed("cluster ID mismatch: " + from + " is of " + MemberIds.hex(id) + ", this member of "
+                + MemberIds.hex(founder.clusterId()));
+    }
+
+    private void obstructed(String by) {
+        if (by.equals(obstacle)) return;
+        obstacle = by;
+        log.warn(by);
+    }
+
+    private void logWaiting() {
+        long now = System.nanoTime();
+        if (now - saidNanos < SAY_AGAIN.toNanos()) return;
+        saidNanos = now;
+        var errors = peers.errors();
+        if (!errors.isEmpty()) {
+            log.atWarn().addKeyValue("errors", errors).log("cannot fetch cluster info from peer urls; retrying");
+        }
+        log.atWarn()
+                .addKeyValue("waiting-for", missing())
+                .addKeyValue("reason", obstacle)
+                .log(WAITING + need());
+    }
+
+    private String need() {
+        if (!mayFound) return "a majority of them has to give this member's place to an empty disk";
+        return peers.histories().isEmpty()
+                ? "a new cluster needs all of them once"
+                : "a cluster without a leader is joined only when all members that accept connections have responded";
+    }
+
+    /** Name and peer URLs of each member that has not been heard, in the order of names. */
+    private List<String> missing() {
+        var missing = founding.missing();
+        return founder.all().stream()
+                .filter(member -> missing.contains(member.getID()))
+                .map(member -> member.getName() + "=" + String.join(",", member.getPeerURLsList()))
+                .sorted()
+                .toList();
+    }
+
+    /** The members it waits for, and why, as a text for the operator. Any thread. */
+    String obstacle() {
+        return obstacle.isEmpty() ? WAITING + need() + ": " + String.join(" ", missing()) : obstacle;
+    }
+
+    // ---- questions
+
+    private void askAll() {
+        cluster.others().forEach(this::askLater);
+    }
+
+    /** Each member is asked on a thread of its own, so that a slow one holds up no other. */
+    private void askLater(List<String> urls) {
+        var peer = urls.getFirst();
+        if (!asked.add(peer)) return;
+        int round = founding.round();
+        Thread.startVirtualThread(() -> {
+            var answer = ask(peer, urls);
+            asked.remove(peer);
+            if (answer != null) heard.add(new Heard(peer, round, answer));
+        });
+    }
+
+    /** Tries the member's URLs in turn, beginning with the one that worked last. Null if it responds at none. */
+    private @Nullable ClusterAnswer ask(String peer, List<String> urls) {
+        var connected = new AtomicBoolean();
+        Runnable onConnected = () -> {
+            connected.set(true);
+            peers.connected(peer);
+        };
+        var errors = new ArrayList<String>();
+        int first = urls.indexOf(respondedAt.getOrDefault(peer, peer));
+        for (int i = 0; i < urls.size(); i++) {
+            var url = urls.get((first + i) % urls.size());
+            long wanted = seat;
+            try {
+                var answer = enquiry.ask(
+                                url,
+                                wanted == 0 ? self() : wanted,
+                                wanted == 0 ? 0 : disk,
+                                REQUEST_TIMEOUT,
+                                onConnected)
+                        .toCompletableFuture()
+                        .join();
+                respondedAt.put(peer, url);
+                return answer;
+            } catch (CompletionException e) {
+                errors.add(
+                        e.getCause() instanceof TimeoutException
+                                ? "no response within " + REQUEST_TIMEOUT.toSeconds() + " s"
+                                : String.valueOf(e.getCause()));
+            }
+        }
+        respondedAt.remove(peer);
+        var error = String.join("; ", errors);
+        if (connected.get())
+            peers.timedOut(
+                    peer,
+                    "connected, but " + error
+                            + "; the peer is busy or paused, or does not accept this member's TLS settings");
+        else peers.unreachable(peer, error);
+        return null;
+    }
+}

@@ -1,0 +1,61 @@
+package io.actd.node.server;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.state.StateMachine;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.persistence.wal.WalWriteException;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.raft.Entry;
+import java.nio.file.Path;
+
+/** Finds out whether clients have written to a new cluster. A member's own entries, such as its version, do not count. */
+final class ClientWriteDetector {
+    private ClientWriteDetector() {}
+
+    /** Whether a running member has applied a write. The next write may come at any time. */
+    static boolean areIn(StateMachine state) {
+        return state.store().revision() > 1
+                || !state.auth().userNames().isEmpty()
+                || !state.auth().roleNames().isEmpty()
+                || !state.leases().all().isEmpty();
+    }
+
+    /** True unless the log of a stopped member is complete, and each entry is known to store nothing for a client. Blocking I/O. */
+    static boolean mayBeIn(Disk disk, Path walDir) {
+        try {
+            return Wal.exists(disk, walDir) && mayBeIn(Wal.read(disk, walDir));
+        } catch (WalWriteException | CorruptWalException e) {
+            return true;
+        }
+    }
+
+    static boolean mayBeIn(WalRecovery log) {
+        // The bootstrap's conf changes come first. A client's would follow the empty entry of the first leader.
+        return log.mark().index() > 0
+                || !log.entries().stream()
+                        .dropWhile(entry -> entry.type() == Entry.Type.CONF_CHANGE)
+                        .allMatch(ClientWriteDetector::storesNothing);
+    }
+
+    private static boolean storesNothing(Entry entry) {
+        if (entry.type() != Entry.Type.NORMAL) return false;
+        if (entry.payload().bytes().length == 0) return true; // a new leader's entry
+        try {
+            var request = InternalRaftRequest.parseFrom(entry.payload().bytes());
+            return request.hasClusterMemberAttrSet()
+                    || request.hasClusterVersionSet()
+                    || request.hasAlarm()
+                    || request.hasCompaction()
+                    || request.hasAuthStatus()
+                    || request.hasAuthUserGet()
+                    || request.hasAuthUserList()
+                    || request.hasAuthRoleGet()
+                    || request.hasAuthRoleList();
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.actd.node.server;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.actd.actors.member.MemberConfig;
+import io.actd.actors.peer.PeerConfig;
+import io.actd.grpc.audit.AuditConfig;
+import io.actd.grpc.config.ApiConfig;
+import io.actd.node.config.MemberIdentity;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.config.Version;
+import io.actd.node.flag.Url;
+import io.actd.protocol.ServerVersion;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the configuration of the process for its parts. */
+final class ComponentSettings {
+    /** The name of every member's actor system, which is part of its address. */
+    static final String SYSTEM_NAME = "actd";
+
+    private static final String DEFAULT_PEER_URL = "http://localhost:2380";
+
+    private ComponentSettings() {}
+
+    /**
+     * Pekko's settings.
+     *
+     * @param peers from {@link PeerConfig}
+     * @param overrides of the program
+     * @param classes where Pekko looks for classes, too: with another loader the library would parse the settings of all jars
+     *     again
+     */
+    static Config system(Config peers, Config overrides, ClassLoader classes) {
+        return overrides
+                .withFallback(peers)
+                .withFallback(ConfigFactory.parseResources(ComponentSettings.class, "actd.conf"))
+                .withFallback(ConfigFactory.defaultReference(classes))
+                .resolve();
+    }
+
+    /**
+     * The URLs at which other members probably reach this process, the best first. The actor system needs an address before the
+     * membership is loaded, and a restart may lack {@code --initial-advertise-peer-urls}.
+     */
+    static List<String> arteryUrls(NodeConfig config) {
+        var advertised = config.places().advertisedPeers().stream()
+                .filter(url -> !url.text().equals(DEFAULT_PEER_URL));
+        var listened = config.places().peers().stream()
+                .filter(url -> !url.host().matches("[0.:]*"))
+                .sorted(Comparator.comparing(url -> url.host().matches("localhost|127\\..*|::1")));
+        return Stream.concat(advertised, listened).map(Url::text).toList();
+    }
+
+    static MemberConfig member(NodeConfig config, MemberIdentity identity) {
+        var timing = config.timing();
+        var history = config.history();
+        return new MemberConfig(
+                identity.self(),
+                identity.clusterId(),
+                identity.start(),
+                identity.all(),
+                config.dataDir(),
+                config.walDir(),
+                history.maxWals(),
+                timing.heartbeat(),
+                timing.electionTimeout(),
+                timing.preVote(),
+                timing.headStart(),
+                history.snapshotCount(),
+                history.catchupEntries(),
+                history.quotaBytes(),
+                history.diskReserveBytes(),
+                config.limits().maxRequestBytes(),
+                config.limits().watchProgressInterval(),
+                config.leaseCheckpoints(),
+                history.compactionBatchRows(),
+                history.compactionPause(),
+                history.autoCompaction(),
+                config.reconfiguration(),
+                ServerVersion.CURRENT.toString(),
+                config.corruptionChecks());
+    }
+
+    static ApiConfig api(NodeConfig config, Security security) {
+        var limits = config.limits();
+        return new ApiConfig(
+                Version.ETCD,
+                limits.maxRequestBytes(),
+                limits.maxTxnOps(),
+                config.history().quotaBytes(),
+                limits.maxConcurrentStreams(),
+                limits.maxConnectionsPerAddress(),
+                config.timing().electionTimeout(),
+                limits.pingInterval(),
+                limits.pingTimeout(),
+                limits.corsOrigins(),
+                limits.hostWhitelist(),
+                limits.learnerReads(),
+                limits.gateway(),
+                security.logins(),
+                audit(config, security));
+    }
+
+    private static @Nullable AuditConfig audit(NodeConfig config, Security security) {
+        var settings = config.audit().orElse(null);
+        return settings == null
+                ? null
+                : new AuditConfig(security.audit().orElseThrow(), settings.kinds(), settings.prefixes());
+    }
+}

@@ -1,0 +1,166 @@
+package io.actd.node.server;
+
+import io.actd.actors.bootstrap.ClusterDescription;
+import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.DuplicateBootstrapDetector;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.member.MemberApi;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.BadValueException;
+import io.actd.node.flag.Url;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.identity.MarkerFile;
+import io.actd.persistence.state.MemberIds;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that this member has bootstrapped a cluster that exists already. The members of that cluster keep dialing this
+ * member's URL. The watch asks each such sender to describe its cluster, and {@link DuplicateBootstrapDetector} judges the response.
+ * Thread-safe.
+ */
+final class DuplicateBootstrapMonitor {
+    private static final Logger log = LoggerFactory.getLogger(DuplicateBootstrapMonitor.class);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_REQUESTS = 16;
+
+    private final ClusterDirectoryClient enquiry;
+    private final NodeConfig config;
+    private final Environment environment;
+    private final BooleanSupplier isReady;
+    private final Map<String, CompletableFuture<Void>> requests = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> detected = new CompletableFuture<>();
+
+    /** @param isReady whether the member has applied the log with which it started */
+    DuplicateBootstrapMonitor(
+            ClusterDirectoryClient enquiry, NodeConfig config, Environment environment, BooleanSupplier isReady) {
+        this.isReady = isReady;
+        this.enquiry = enquiry;
+        this.config = config;
+        this.environment = environment;
+    }
+
+    /** Completes when this member must stop serving: normally if {@link MarkerFile#SUPERSEDED} was written, else exceptionally. */
+    CompletableFuture<Void> detected() {
+        return detected;
+    }
+
+    /** Completes when the responses to all running requests have been judged, or have timed out. */
+    CompletableFuture<Void> idle() {
+        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A member of another history, which has these peer URLs, has tried to connect. Does not block. */
+    void onOtherHistory(MemberApi member, List<String> peerUrls) {
+        if (config.founding().forceNew() || detected.isDone() || !rule(member).isPossible()) return;
+        // Every initial member took part in the bootstrap. If one of them has another history now, its own disk is
+        // wrong.
+        boolean known = member.state().members().all().stream()
+                .anyMatch(other -> !Collections.disjoint(other.getPeerURLsList(), peerUrls));
+        requests.values().removeIf(CompletableFuture::isDone);
+        if (known) return;
+        for (var peerUrl : peerUrls) {
+            if (requests.size() < MAX_REQUESTS) requests.computeIfAbsent(peerUrl, url -> ask(member, url));
+        }
+    }
+
+    private CompletableFuture<Void> ask(MemberApi member, String url) {
+        return enquiry.ask(url, 0, REQUEST_TIMEOUT)
+                .thenAcceptAsync(
+                        response -> {
+                            if (response instanceof Described described) judge(member, url, described);
+                        },
+                        Thread::startVirtualThread) // may write a file
+                .exceptionally(failure -> null) // the peer's next handshake causes the next request
+                .toCompletableFuture();
+    }
+
+    private DuplicateBootstrapDetector rule(MemberApi member) {
+        var history = member.disk().history();
+        return new DuplicateBootstrapDetector(
+                member.clusterId(),
+                history,
+                member.disk().disk(),
+                member.state().membership().voters(),
+                Set.copyOf(ownUrls(member)),
+                Duration.ofMillis(environment.clock().epochMillis() - history.sinceMillis()));
+    }
+
+    private static List<String> ownUrls(MemberApi member) {
+        var self = member.state().members().find(member.memberId());
+        return self == null ? List.of() : self.getPeerURLsList();
+    }
+
+    private synchronized void judge(MemberApi member, String from, Described described) {
+        boolean stops =
+                switch (rule(member).evidence(described)) {
+                    case NONE -> false;
+                    case STALE_PEER -> isReady.getAsBoolean() && !ClientWriteDetector.areIn(member.state());
+                    case LIVE_CLUSTER -> true;
+                };
+        if (!stops || detected.isDone()) return;
+        log.atWarn()
+                .addKeyValue("cluster-id", MemberIds.hex(member.clusterId()))
+                .addKeyValue(
+                        "local-history", MemberIds.hex(member.disk().history().id()))
+                .addKeyValue("remote-history", MemberIds.hex(described.cluster().historyId()))
+                .addKeyValue("remote-peer-url", from)
+                .log(
+                        "this member has bootstrapped a cluster that exists already; it stops serving clients. If a new cluster was"
+                                + " intended, stop the old members and start with an empty data directory");
+        try {
+            MarkerFile.SUPERSEDED.write(environment, config.dataDir(), members(described.cluster(), ownUrls(member)));
+            detected.complete(null);
+        } catch (UncheckedIOException e) {
+            detected.completeExceptionally(e);
+        }
+    }
+
+    private MarkerFile.Members members(ClusterDescription cluster, List<String> ownUrls) {
+        var urls = new HashMap<String, List<String>>();
+        urls.put(config.name(), ownUrls);
+        for (var other : cluster.members()) {
+            if (other.getPeerURLsCount() == 0 || !Collections.disjoint(other.getPeerURLsList(), ownUrls)) continue;
+            // A member that has never run has no name, and names need not be unique.
+            boolean usable = !other.getName().isEmpty() && !urls.containsKey(other.getName());
+            urls.put(usable ? other.getName() : MemberIds.hex(other.getID()), other.getPeerURLsList());
+        }
+        return new MarkerFile.Members(config.name(), urls);
+    }
+
+    /**
+     * The configuration with which a stopped member joins the existing cluster.
+     *
+     * @param existing the content of its {@link MarkerFile#SUPERSEDED}
+     * @throws StartupException if clients have written to it: only the operator may give these writes up
+     */
+    static NodeConfig rejoining(NodeConfig config, Disk disk, MarkerFile.Members existing) throws StartupException {
+        if (ClientWriteDetector.mayBeIn(disk, config.walDir())) {
+            throw new StartupException(
+                    "this member was started with an empty data directory and bootstrapped a cluster "
+                            + "that exists already. It has accepted writes that the existing cluster does not have, so it serves "
+                            + "no clients and keeps its data. To rejoin, move " + config.dataDir()
+                            + (config.walDir().startsWith(config.dataDir()) ? "" : " and " + config.walDir())
+                            + " aside and start this member with --initial-cluster=" + existing.initialCluster()
+                            + " --initial-cluster-state=existing. To read the writes, start a member on the moved directory "
+                            + "with --force-new-cluster and other ports. To continue with this member's data instead, stop the others and start it "
+                            + "once with --force-new-cluster");
+        }
+        try {
+            return config.joining(Url.parseMap(existing.initialCluster()));
+        } catch (BadValueException e) {
+            throw new StartupException("cannot rejoin " + existing.initialCluster() + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.actd.node.server;
+
+import io.actd.actors.bootstrap.ClusterDirectoryClient;
+import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.Described;
+import io.actd.actors.member.MemberApi;
+import io.actd.actors.member.MemberRemovedException;
+import io.actd.actors.member.MemberReplacedException;
+import io.actd.actors.peer.TcpNetwork;
+import io.actd.node.config.MemberIdentity;
+import io.actd.node.config.NodeConfig;
+import io.actd.node.flag.Url;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the others, while this member knows no leader, whether it still has its place in the cluster. A member that was down or
+ * cut off when it was removed or replaced learns it only this way, because the others no longer send to it (spec OP-58). The same
+ * holds for a copy of a member that was started at other URLs.
+ */
+final class MembershipMonitor {
+    /** Called once, on any thread; must not block. */
+    interface Listener {
+        void onRemoved();
+
+        /** Another disk has this member's place, or another process runs with a copy of this one's. */
+        void onTaken(RuntimeException reason);
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(MembershipMonitor.class);
+    private static final Duration PERIOD = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = PERIOD;
+
+    private final TcpNetwork network;
+    private final NodeConfig config;
+    private final MemberIdentity identity;
+    private final Supplier<@Nullable MemberApi> member;
+    private final Listener listener;
+    private final AtomicBoolean told = new AtomicBoolean();
+
+    private MembershipMonitor(
+            TcpNetwork network,
+            NodeConfig config,
+            MemberIdentity identity,
+            Supplier<@Nullable MemberApi> member,
+            Listener listener) {
+        this.network = network;
+        this.config = config;
+        this.identity = identity;
+        this.member = member;
+        this.listener = listener;
+    }
+
+    /**
+     * Watches until the actor system ends.
+     *
+     * @param member null while it can not be looked at
+     */
+    static void start(
+            ActorSystem<?> system,
+            TcpNetwork network,
+            NodeConfig config,
+            MemberIdentity identity,
+            Supplier<@Nullable MemberApi> member,
+            Listener listener) {
+        var watch = new MembershipMonitor(network, config, identity, member, listener);
+        PeriodicChecks.every(system, PERIOD, watch::look);
+    }
+
+    private void look() {
+        var running = member.get();
+        if (running != null && running.status().hasLeader()) return;
+        others(running).forEach(this::ask);
+        for (var url : ownUrls(running)) {
+            if (identity.self().getPeerURLsList().contains(url)) continue;
+            network.hasDuplicateAt(url, TIMEOUT).thenAccept(duplicate -> {
+                if (duplicate) copied(url);
+            });
+        }
+    }
+
+    /** Asks one member. An answer about another cluster, or from a member without a cluster, is ignored. */
+    private void ask(String url) {
+        new ClusterDirectoryClient(network)
+                .ask(url, identity.self().getID(), TIMEOUT)
+                .thenAccept(answer -> {
+                    if (isOfThisCluster(answer)) heard((Described) answer);
+                });
+    }
+
+    private boolean isOfThisCluster(ClusterAnswer answer) {
+        return answer instanceof Described described && described.cluster().id() == identity.clusterId();
+    }
+
+    private void heard(Described described) {
+        if (!described.removed() || !told.compareAndSet(false, true)) return;
+        if (described.isReplaced(ownUrls(member.get())) && config.founding().replaceLostDisks()) {
+            listener.onTaken(new MemberReplacedException());
+            return;
+        }
+        log.atError()
+                .addKeyValue("error", new MemberRemovedException().getMessage())
+                .log("server error");
+        log.atWarn().addKeyValue("data-dir", config.dataDir()).log("data-dir used by this member must be removed");
+        listener.onRemoved();
+    }
+
+    private void copied(String url) {
+        if (!told.compareAndSet(false, true)) return;
+        listener.onTaken(new IllegalStateException("this member runs at " + url + " already: " + config.dataDir()
+                + " is a copy of its data. To add a member, start it with an empty data directory; to move this one, stop it "
+                + "there first and type \"etcdctl member update\" with its new peer URLs"));
+    }
+
+    /** The peer URLs of the other members, from the flags and from the applied membership. */
+    private Stream<String> others(@Nullable MemberApi running) {
+        var founders = config.founding().initialCluster().entrySet().stream()
+                .filter(named -> !named.getKey().equals(config.name()))
+                .flatMap(named -> named.getValue().stream().map(Url::text));
+        if (running == null) return founders;
+        var applied = running.state().members().all().stream()
+                .filter(other -> other.getID() != running.memberId())
+                .flatMap(other -> other.getPeerURLsList().stream());
+        return Stream.concat(founders, applied).distinct();
+    }
+
+    /** This member's peer URLs in the applied membership; until that has them, those of the flags. */
+    private List<String> ownUrls(@Nullable MemberApi running) {
+        var own = running == null ? null : running.state().members().find(running.memberId());
+        return (own == null ? identity.self() : own).getPeerURLsList();
+    }
+}

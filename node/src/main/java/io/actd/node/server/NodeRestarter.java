@@ -1,0 +1,52 @@
+package io.actd.node.server;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces a running {@link Node} by a new one within the same process, at most once. Thread-safe. */
+final class NodeRestarter {
+    private final HostProcess program;
+    private volatile CompletableFuture<Optional<Node>> successor = CompletableFuture.completedFuture(Optional.empty());
+    private volatile boolean cancelled;
+    private @Nullable Thread thread;
+
+    NodeRestarter(HostProcess program) {
+        this.program = program;
+    }
+
+    /**
+     * Runs {@code stopAndStart} on a new thread, unless the restart was cancelled. If it fails, the program is told that the member
+     * has ended.
+     */
+    synchronized void begin(Callable<Node> stopAndStart) {
+        if (cancelled) return;
+        successor = new CompletableFuture<>();
+        // No daemon: for a moment this is the member's only thread.
+        thread = Thread.ofPlatform().name("actd-restart").daemon(false).start(() -> {
+            Node started = null;
+            try {
+                started = stopAndStart.call();
+            } catch (Throwable failure) {
+                if (!cancelled) program.ended(NodeExit.FAILED, StartupException.reason(failure));
+            } finally {
+                successor.complete(Optional.ofNullable(started));
+            }
+        });
+    }
+
+    /** Completes with the new node once it serves; empty if no restart has begun, or if it has failed. */
+    CompletableFuture<Optional<Node>> successor() {
+        return successor;
+    }
+
+    /** Prevents or interrupts the restart, and stops the new node if there is one. Blocks until nothing of it runs. */
+    void cancel() {
+        synchronized (this) {
+            cancelled = true;
+            if (thread != null && !successor.isDone()) thread.interrupt();
+        }
+        successor.join().ifPresent(Node::stop);
+    }
+}

@@ -1,0 +1,38 @@
+package io.actd.node.server;
+
+import io.actd.node.flag.Url;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+
+/** Finds out whether listeners can be opened, before data is touched for nothing. */
+final class PortCheck {
+    private PortCheck() {}
+
+    /** @throws StartupException naming the first address that can not be bound */
+    static void check(List<Url> urls) throws StartupException {
+        for (var url : urls) {
+            if (url.unix() || url.portNumber() == 0) continue;
+            try (var socket = new ServerSocket()) {
+                socket.setReuseAddress(true);
+                socket.bind(new InetSocketAddress(url.host(), url.portNumber()));
+            } catch (IOException | IllegalArgumentException e) {
+                throw new StartupException("listen tcp " + url.host() + ":" + url.port() + ": bind: " + reason(e), e);
+            }
+        }
+    }
+
+    /** A loopback address with a port that is free now. */
+    static InetSocketAddress freeOnLoopback() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return new InetSocketAddress(socket.getInetAddress(), socket.getLocalPort());
+        }
+    }
+
+    private static String reason(Exception failure) {
+        var message = String.valueOf(failure.getMessage());
+        return message.contains("in use") ? "address already in use" : message;
+    }
+}

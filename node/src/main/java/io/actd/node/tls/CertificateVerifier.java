@@ -1,0 +1,146 @@
+package io.actd.node.tls;
+
+import io.actd.grpc.auth.CommonName;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides which certificates are accepted: checks the authority, then revocation, then the allowed names. */
+final class CertificateVerifier extends X509ExtendedTrustManager {
+    private static final Logger log = LoggerFactory.getLogger(CertificateVerifier.class);
+    private static final long WARN_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARN_AGAIN_NANOS);
+    private final X509ExtendedTrustManager authorities;
+    private final TlsSettings settings;
+    private final @Nullable X509CRL revoked;
+
+    private CertificateVerifier(X509ExtendedTrustManager authorities, TlsSettings settings, @Nullable X509CRL revoked) {
+        this.authorities = authorities;
+        this.settings = settings;
+        this.revoked = revoked;
+    }
+
+    static CertificateVerifier of(TlsSettings settings, List<X509Certificate> trustedCa, @Nullable X509CRL revoked)
+            throws GeneralSecurityException {
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(trustedCa.isEmpty() ? null : store(trustedCa));
+        for (var manager : factory.getTrustManagers()) {
+            if (manager instanceof X509ExtendedTrustManager authorities) {
+                return new CertificateVerifier(authorities, settings, revoked);
+            }
+        }
+        throw new GeneralSecurityException("this Java has no X.509 trust manager");
+    }
+
+    private static KeyStore store(List<X509Certificate> certificates) throws GeneralSecurityException {
+        try {
+            var store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (var certificate : certificates) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            return store;
+        } catch (java.io.IOException e) {
+            throw new GeneralSecurityException("an empty key store can not be made", e);
+        }
+    }
+
+    private void checkOther(X509Certificate[] chain) throws CertificateException {
+        if (revoked != null) {
+            for (var certificate : chain) {
+                if (revoked.getRevokedCertificate(certificate.getSerialNumber()) != null) {
+                    throw new CertificateException("certificate serial "
+                            + certificate.getSerialNumber().toString(16) + " revoked");
+                }
+            }
+        }
+    }
+
+    /** Spec OP-114. */
+    private void checkNames(X509Certificate certificate) throws CertificateException {
+        var commonNames = settings.allowedCommonNames();
+        var hostnames = settings.allowedHostnames();
+        if (commonNames.isEmpty() && hostnames.isEmpty()) return;
+        var names = CertificateNames.of(certificate);
+        boolean allowed = hostnames.stream().anyMatch(names::cover) || commonNames.contains(CommonName.of(certificate));
+        if (!allowed) throw new CertificateException("client certificate authentication failed");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
+            throws CertificateException {
+        try {
+            authorities.checkClientTrusted(chain, keyType, engine);
+            checkOther(chain);
+            checkNames(chain[0]);
+        } catch (CertificateException e) {
+            warn(chain, e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String keyType, SSLEngine engine)
+            throws CertificateException {
+        if (settings.selfSigned()) return; // encryption only (spec OP-116)
+        try {
+            authorities.checkServerTrusted(chain, keyType, engine);
+            checkOther(chain);
+        } catch (CertificateException e) {
+            warn(chain, e);
+            throw e;
+        }
+    }
+
+    /** At most once a second: a stranger must not fill the log. */
+    private void warn(X509Certificate[] chain, CertificateException refusal) {
+        long now = System.nanoTime();
+        long before = warnedNanos.get();
+        if (now - before < WARN_AGAIN_NANOS || !warnedNanos.compareAndSet(before, now)) return;
+        log.atWarn()
+                .addKeyValue("subject", chain[0].getSubjectX500Principal())
+                .addKeyValue("serial", chain[0].getSerialNumber().toString(16))
+                .addKeyValue("error", refusal.getMessage())
+                .log("rejected connection: the certificate of the other side is not accepted");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.getAcceptedIssuers();
+    }
+
+    // Pekko speaks TLS through engines only.
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
+        throw new CertificateException("no sockets here");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String keyType, Socket socket) throws CertificateException {
+        throw new CertificateException("no sockets here");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
+        throw new CertificateException("no connection to check");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String keyType) throws CertificateException {
+        throw new CertificateException("no connection to check");
+    }
+}

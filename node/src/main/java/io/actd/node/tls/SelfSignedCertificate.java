@@ -1,0 +1,111 @@
+package io.actd.node.tls;
+
+import com.google.common.net.InetAddresses;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.spec.ECGenParameterSpec;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Collection;
+import java.util.Date;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/** The certificate of {@code --auto-tls} and {@code --peer-auto-tls} (spec OP-116): made once, then kept. */
+public final class SelfSignedCertificate {
+    private SelfSignedCertificate() {}
+
+    /**
+     * The files in that directory; makes them if they are not there or have expired.
+     *
+     * @param hosts names and IP addresses the certificate is for
+     * @param years it is valid
+     */
+    public static TlsSettings.KeyFiles in(Path directory, Collection<String> hosts, int years) throws TlsException {
+        var files = new TlsSettings.KeyFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+        if (Files.exists(files.certificate()) && Files.exists(files.key()) && isValid(files)) return files;
+        try {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            var generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            var keys = generator.generateKeyPair();
+            // The certificate is written last, so a start that was cut short leaves no pair.
+            write(files.key(), new JcaPKCS8Generator(keys.getPrivate(), null));
+            write(files.certificate(), certificate(keys, hosts, years));
+            return files;
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+            throw new TlsException("no self-signed certificate can be made in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isValid(TlsSettings.KeyFiles files) throws TlsException {
+        return PemFiles.certificates(files.certificate())
+                .getFirst()
+                .getNotAfter()
+                .after(new Date());
+    }
+
+    private static X509CertificateHolder certificate(KeyPair keys, Collection<String> hosts, int years)
+            throws IOException, OperatorCreationException {
+        var name = new X500Name("O=etcd");
+        var now = ZonedDateTime.now(ZoneOffset.UTC);
+        var serial = new BigInteger(127, new SecureRandom()).add(BigInteger.ONE);
+        var names = hosts.stream()
+                .distinct()
+                .map(host -> new GeneralName(
+                        InetAddresses.isInetAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new);
+        var builder = new JcaX509v3CertificateBuilder(
+                        name,
+                        serial,
+                        Date.from(now.toInstant()),
+                        Date.from(now.plusYears(years).toInstant()),
+                        name,
+                        keys.getPublic())
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                .addExtension(
+                        Extension.keyUsage,
+                        true,
+                        new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment | KeyUsage.keyCertSign))
+                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
+                    KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                }))
+                .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+        return builder.build(new JcaContentSignerBuilder("SHA512withECDSA").build(keys.getPrivate()));
+    }
+
+    private static void write(Path file, Object content) throws IOException {
+        var text = new StringWriter();
+        try (var writer = new JcaPEMWriter(text)) {
+            writer.writeObject(content);
+        }
+        var draft = file.resolveSibling(file.getFileName() + ".tmp");
+        Files.deleteIfExists(draft);
+        Files.createFile(draft, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.write(draft, text.toString().getBytes(StandardCharsets.US_ASCII));
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

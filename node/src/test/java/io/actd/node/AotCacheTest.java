@@ -1,0 +1,66 @@
+package io.actd.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launchers start from a cache only with the jars it was made from. */
+class AotCacheTest {
+    @TempDir
+    Path dist;
+
+    private Path jar;
+
+    @BeforeEach
+    void cacheIsMade() throws Exception {
+        jar = Files.createDirectory(dist.resolve("lib")).resolve("a.jar");
+        write("old");
+        assertEquals("no", fits());
+        shell("made_from \"$0\" >\"$0/made-from\"");
+        assertEquals("yes", fits());
+    }
+
+    @Test
+    void jarOfAnotherSize_endsTheCache() throws Exception {
+        write("older");
+        assertEquals("no", fits());
+    }
+
+    @Test
+    void newerJar_endsTheCache() throws Exception {
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(60)));
+        assertEquals("no", fits());
+    }
+
+    @Test
+    void jarOfAnotherName_endsTheCache() throws Exception {
+        Files.move(jar, dist.resolve("lib/b.jar"));
+        assertEquals("no", fits());
+    }
+
+    private void write(String content) throws IOException {
+        Files.writeString(jar, content);
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.EPOCH));
+    }
+
+    private String fits() throws Exception {
+        return shell("if fits \"$0\"; then echo yes; else echo no; fi");
+    }
+
+    private String shell(String command) throws Exception {
+        var script = ". src/main/scripts/find-jdk.sh; " + command;
+        var shell = new ProcessBuilder("sh", "-c", script, dist.toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        var printed = new String(shell.getInputStream().readAllBytes()).strip();
+        assertEquals(0, shell.waitFor());
+        return printed;
+    }
+}

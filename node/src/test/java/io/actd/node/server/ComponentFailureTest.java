@@ -1,0 +1,54 @@
+package io.actd.node.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.actd.node.Main;
+import io.actd.testkit.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A process that has lost a part ends with status 1 and says why, whatever the log is told. */
+class ComponentFailureTest {
+    @TempDir
+    Path dir;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lessor", "space-watch", "cluster-view"})
+    void error_endsTheProcess_andStandardErrorSaysWhy(String actor) throws Exception {
+        var said = dir.resolve("stderr");
+        var peerUrl = "http://127.0.0.1:" + Ports.free();
+        var clientUrl = "http://127.0.0.1:" + Ports.free();
+        var builder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "--data-dir=" + dir.resolve("data"),
+                        "--log-level=fatal",
+                        "--log-outputs=" + dir.resolve("log"),
+                        "--listen-peer-urls=" + peerUrl,
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=default=" + peerUrl,
+                        "--listen-client-urls=" + clientUrl,
+                        "--advertise-client-urls=" + clientUrl)
+                .redirectError(said.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("ACTD_FAILPOINTS", "actor-" + actor + "=break(2)");
+        var process = builder.start();
+        try {
+            assertTrue(process.waitFor(5, TimeUnit.MINUTES), "it goes on");
+            assertEquals(1, process.exitValue());
+            var text = Files.readString(said);
+            assertTrue(text.contains("actd: " + actor + " ended: failpoint actor-" + actor + " reached\n"), text);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

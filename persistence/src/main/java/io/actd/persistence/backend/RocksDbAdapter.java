@@ -1,0 +1,297 @@
+package io.actd.persistence.backend;
+
+import java.io.File;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
+import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.Options;
+import org.iq80.leveldb.Range;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.Snapshot;
+import org.iq80.leveldb.WriteBatch;
+import org.iq80.leveldb.WriteOptions;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.CompressionType;
+import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WALRecoveryMode;
+
+/** RocksDB, a descendant of LevelDB, by the calls of LevelDB. Native parts live as long as the objects around them are open. */
+final class RocksDbAdapter implements DB {
+    /** Both come with RocksDB's own logs of what it does. */
+    private static final int LOG_FILES = 2;
+
+    private static final long LOG_BYTES = 1 << 20;
+
+    private final RocksDB db;
+    private final org.rocksdb.Options options;
+    private final LRUCache cache;
+
+    private RocksDbAdapter(RocksDB db, org.rocksdb.Options options, LRUCache cache) {
+        this.db = db;
+        this.options = options;
+        this.cache = cache;
+    }
+
+    /** @throws DBException if a file is damaged, another process has it open, or the disk fails */
+    static DB open(File directory, Options wanted) {
+        RocksDB.loadLibrary();
+        var cache = new LRUCache(wanted.cacheSize());
+        var options = new org.rocksdb.Options()
+                .setCreateIfMissing(wanted.createIfMissing())
+                .setWriteBufferSize(wanted.writeBufferSize())
+                .setCompressionType(CompressionType.NO_COMPRESSION)
+                .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
+                // A crash can tear the last batch only; what is wrong before it is damage.
+                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+                .setMaxOpenFiles(wanted.maxOpenFiles())
+                .setKeepLogFileNum(LOG_FILES)
+                .setMaxLogFileSize(LOG_BYTES);
+        try {
+            return new RocksDbAdapter(RocksDB.open(options, directory.getPath()), options, cache);
+        } catch (RocksDBException e) {
+            options.close();
+            cache.close();
+            throw failed(e);
+        }
+    }
+
+    private interface Call {
+        void run() throws RocksDBException;
+    }
+
+    private static void call(Call call) {
+        try {
+            call.run();
+        } catch (RocksDBException e) {
+            throw failed(e);
+        }
+    }
+
+    private static DBException failed(RocksDBException e) {
+        var status = e.getStatus(); // LevelDB's messages begin with the status code too
+        return new DBException(status == null ? e.getMessage() : status.getCodeString() + ": " + e.getMessage(), e);
+    }
+
+    private static org.rocksdb.ReadOptions options(ReadOptions wanted) {
+        var options = new org.rocksdb.ReadOptions()
+                .setVerifyChecksums(wanted.verifyChecksums())
+                .setFillCache(wanted.fillCache());
+        return wanted.snapshot() instanceof Moment moment ? options.setSnapshot(moment.snapshot) : options;
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        return get(key, new ReadOptions());
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key, ReadOptions wanted) {
+        try (var read = options(wanted)) {
+            return db.get(read, key);
+        } catch (RocksDBException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public DBIterator iterator() {
+        return iterator(new ReadOptions());
+    }
+
+    @Override
+    public DBIterator iterator(ReadOptions wanted) {
+        return new Rows(options(wanted));
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+        put(key, value, new WriteOptions());
+    }
+
+    @Override
+    public void delete(byte[] key) {
+        delete(key, new WriteOptions());
+    }
+
+    @Override
+    public void write(WriteBatch updates) {
+        write(updates, new WriteOptions());
+    }
+
+    @Override
+    public WriteBatch createWriteBatch() {
+        return new Batch();
+    }
+
+    @Override
+    public @Nullable Snapshot put(byte[] key, byte[] value, WriteOptions wanted) {
+        return write(createWriteBatch().put(key, value), wanted);
+    }
+
+    @Override
+    public @Nullable Snapshot delete(byte[] key, WriteOptions wanted) {
+        return write(createWriteBatch().delete(key), wanted);
+    }
+
+    /** A synced write makes all before it durable. */
+    @Override
+    public @Nullable Snapshot write(WriteBatch updates, WriteOptions wanted) {
+        try (var write = new org.rocksdb.WriteOptions().setSync(wanted.sync())) {
+            call(() -> db.write(write, ((Batch) updates).batch));
+        }
+        return wanted.snapshot() ? getSnapshot() : null;
+    }
+
+    @Override
+    public Snapshot getSnapshot() {
+        return new Moment(db.getSnapshot());
+    }
+
+    @Override
+    public long[] getApproximateSizes(Range... ranges) {
+        throw new UnsupportedOperationException("nobody asks for the size of ranges");
+    }
+
+    @Override
+    public @Nullable String getProperty(String name) {
+        try {
+            return db.getProperty(name);
+        } catch (RocksDBException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public void suspendCompactions() {
+        call(() -> db.pauseBackgroundWork());
+    }
+
+    @Override
+    public void resumeCompactions() {
+        call(() -> db.continueBackgroundWork());
+    }
+
+    @Override
+    public void compactRange(byte @Nullable [] from, byte @Nullable [] to) {
+        call(() -> db.compactRange(from, to));
+    }
+
+    @Override
+    public void close() {
+        db.close();
+        options.close();
+        cache.close();
+    }
+
+    private static final class Batch implements WriteBatch {
+        private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
+
+        @Override
+        public WriteBatch put(byte[] key, byte[] value) {
+            call(() -> batch.put(key, value));
+            return this;
+        }
+
+        @Override
+        public WriteBatch delete(byte[] key) {
+            call(() -> batch.delete(key));
+            return this;
+        }
+
+        @Override
+        public void close() {
+            batch.close();
+        }
+    }
+
+    private final class Moment implements Snapshot {
+        private final org.rocksdb.Snapshot snapshot;
+
+        private Moment(org.rocksdb.Snapshot snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public void close() {
+            db.releaseSnapshot(snapshot);
+            snapshot.close();
+        }
+    }
+
+    /** Stands before the row that {@link #next} gives. */
+    private final class Rows implements DBIterator {
+        private final org.rocksdb.ReadOptions read;
+        private final RocksIterator rows;
+
+        private Rows(org.rocksdb.ReadOptions read) {
+            this.read = read;
+            this.rows = db.newIterator(read);
+        }
+
+        private boolean here() {
+            if (rows.isValid()) return true;
+            call(() -> rows.status()); // the end, or a damaged file
+            return false;
+        }
+
+        @Override
+        public void seek(byte[] key) {
+            rows.seek(key);
+        }
+
+        @Override
+        public void seekToFirst() {
+            rows.seekToFirst();
+        }
+
+        @Override
+        public void seekToLast() {
+            rows.seekToLast();
+        }
+
+        @Override
+        public boolean hasNext() {
+            return here();
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> next() {
+            var row = peekNext();
+            rows.next();
+            return row;
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> peekNext() {
+            if (!here()) throw new NoSuchElementException();
+            return Map.entry(rows.key(), rows.value());
+        }
+
+        @Override
+        public boolean hasPrev() {
+            throw new UnsupportedOperationException("nobody reads backwards");
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> prev() {
+            throw new UnsupportedOperationException("nobody reads backwards");
+        }
+
+        @Override
+        public Map.Entry<byte[], byte[]> peekPrev() {
+            throw new UnsupportedOperationException("nobody reads backwards");
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+            read.close();
+        }
+    }
+}

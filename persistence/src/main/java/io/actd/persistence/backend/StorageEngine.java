@@ -1,0 +1,64 @@
+package io.actd.persistence.backend;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Optional;
+import org.fusesource.leveldbjni.JniDBFactory;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
+import org.iq80.leveldb.Options;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.WriteOptions;
+
+/** The libraries that can keep a store. A store stays with the one that made it. */
+public enum StorageEngine {
+    /** Starts faster and needs less memory, but has native code only for Linux on x86-64. */
+    LEVELDB("LevelDB") {
+        /** leveldbjni 1.8 sets up each kind of argument at its first use, and that is not thread-safe. So all are used here. */
+        @Override
+        synchronized DB open(File directory, Options options) throws IOException {
+            var db = JniDBFactory.factory.open(directory, options);
+            try (var nothing = db.createWriteBatch()) {
+                db.get(new byte[] {0}, new ReadOptions());
+                db.write(nothing, new WriteOptions().sync(true));
+                return db;
+            } catch (DBException e) {
+                db.close();
+                throw e;
+            }
+        }
+    },
+    ROCKSDB("RocksDB") {
+        @Override
+        DB open(File directory, Options options) {
+            return RocksDbAdapter.open(directory, options);
+        }
+    };
+
+    private static final boolean HAS_LEVELDB = System.getProperty("os.name").equals("Linux")
+            && System.getProperty("os.arch").equals("amd64");
+
+    private final String title;
+
+    StorageEngine(String title) {
+        this.title = title;
+    }
+
+    abstract DB open(File directory, Options options) throws IOException;
+
+    /** The library for new stores on this machine. */
+    static StorageEngine ofThisMachine() {
+        return HAS_LEVELDB ? LEVELDB : ROCKSDB;
+    }
+
+    /** The library that made the store in that directory, if there is a store. */
+    static Optional<StorageEngine> of(File directory) {
+        if (!new File(directory, "CURRENT").exists()) return Optional.empty();
+        return Optional.of(new File(directory, "IDENTITY").exists() ? ROCKSDB : LEVELDB);
+    }
+
+    @Override
+    public String toString() {
+        return title;
+    }
+}

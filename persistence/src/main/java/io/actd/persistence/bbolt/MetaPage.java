@@ -1,0 +1,55 @@
+package io.actd.persistence.bbolt;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a meta page (spec FM-53). There are two, and the valid one of the later transaction counts (FM-54).
+ *
+ * @param rootPage where the tree of the buckets begins
+ * @param pages how many pages the file has in use; bytes behind them mean nothing
+ * @param transaction number of the last one written
+ */
+record MetaPage(int pageBytes, long rootPage, long pages, long transaction) {
+    static final int BYTES = Page.HEAD_BYTES + 64;
+
+    private static final int MAGIC = 0xED0CDAED;
+    private static final int VERSION = 2;
+    private static final long NO_FREELIST = -1;
+    private static final int CHECKED_BYTES = 56;
+
+    /** A whole page. */
+    byte[] encode(int page) {
+        var bytes = ByteBuffer.allocate(pageBytes).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.putLong(page).putShort((short) Page.META).putShort((short) 0).putInt(0);
+        bytes.putInt(MAGIC).putInt(VERSION).putInt(pageBytes).putInt(0);
+        bytes.putLong(rootPage).putLong(0);
+        bytes.putLong(NO_FREELIST).putLong(pages).putLong(transaction);
+        bytes.putLong(checksum(bytes));
+        return bytes.array();
+    }
+
+    /** Null if it is not one, or damaged. */
+    static @Nullable MetaPage decode(ByteBuffer page) {
+        var bytes = page.order(ByteOrder.LITTLE_ENDIAN);
+        int at = Page.HEAD_BYTES;
+        boolean valid = bytes.remaining() >= BYTES
+                && bytes.getInt(at) == MAGIC
+                && bytes.getInt(at + 4) == VERSION
+                && bytes.getLong(at + CHECKED_BYTES) == checksum(bytes);
+        if (!valid) return null;
+        return new MetaPage(
+                bytes.getInt(at + 8), bytes.getLong(at + 16), bytes.getLong(at + 40), bytes.getLong(at + 48));
+    }
+
+    /** FNV-1a, 64 bits. */
+    private static long checksum(ByteBuffer page) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < CHECKED_BYTES; i++) {
+            hash ^= page.get(Page.HEAD_BYTES + i) & 0xff;
+            hash *= 0x100000001b3L;
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,92 @@
+package io.actd.persistence.identity;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Environment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A JSON file in the directory {@code member} that changes how the next start proceeds. All methods do blocking I/O, and throw
+ * {@link UncheckedIOException} if it fails.
+ */
+public enum MarkerFile {
+    /** A restore made this data directory for these members, and it has not served clients yet. */
+    RESTORED("restored.json"),
+    /** This data directory holds a second bootstrap of a cluster that has these members. It must not serve clients. */
+    SUPERSEDED("superseded.json");
+
+    /**
+     * The members of a cluster.
+     *
+     * @param self name of the member that owns the data directory
+     * @param peerUrls of all members, by name
+     */
+    public record Members(String self, Map<String, List<String>> peerUrls) {
+        public Members {
+            if (!peerUrls.containsKey(self)) throw new IllegalArgumentException(self + " is not among the members");
+            peerUrls = Map.copyOf(peerUrls);
+        }
+
+        /** The value of {@code --initial-cluster} for these members. */
+        public String initialCluster() {
+            return peerUrls.entrySet().stream()
+                    .flatMap(member -> member.getValue().stream().map(url -> member.getKey() + "=" + url))
+                    .sorted()
+                    .collect(Collectors.joining(","));
+        }
+
+        /** The peer URLs of the member that owns the data directory. */
+        public List<String> ownUrls() {
+            return peerUrls.getOrDefault(self, List.of());
+        }
+    }
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final String fileName;
+
+    MarkerFile(String fileName) {
+        this.fileName = fileName;
+    }
+
+    private Path file(Path dataDir) {
+        return dataDir.toAbsolutePath().resolve("member").resolve(fileName);
+    }
+
+    /** Empty if the data directory does not have this marker. */
+    public Optional<Members> read(Disk disk, Path dataDir) {
+        var file = file(dataDir);
+        if (!disk.exists(file)) return Optional.empty();
+        var text = TextFiles.read(disk, file);
+        try {
+            var members = JSON.readValue(text, Members.class);
+            if (members == null) throw new IOException("null instead of an object");
+            return Optional.of(members);
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + " is damaged", e);
+        }
+    }
+
+    /** Atomic and durable. */
+    public void write(Environment environment, Path dataDir, Members members) {
+        TextFiles.replace(environment, file(dataDir), JSON.valueToTree(members) + "\n");
+    }
+
+    /** Durable; does nothing if the data directory does not have this marker. */
+    public void delete(Environment environment, Path dataDir) {
+        var file = file(dataDir);
+        if (!environment.disk().exists(file)) return;
+        try {
+            environment.disk().delete(file);
+            environment.disk().syncDirectory(file.resolveSibling("."));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + file, e);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.actd.persistence.state;
+
+import com.google.protobuf.Message;
+import io.actd.persistence.mvcc.MvccStore;
+import io.actd.persistence.mvcc.RevisionEvents;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Outcome;
+import io.actd.raft.Membership;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The effects of one command: {@link ApplyResult} without the request and its name. */
+record CommandResult(
+        Outcome outcome,
+        @Nullable DeferredResponse deferred,
+        @Nullable RevisionEvents events,
+        List<LeaseChange> leaseChanges,
+        @Nullable Membership membership,
+        boolean compacted) {
+
+    static CommandResult refused(EtcdError refusal) {
+        return new CommandResult(Outcome.refused(refusal), null, null, List.of(), null, false);
+    }
+
+    static CommandResult answered(Message response) {
+        return wrote(response, null);
+    }
+
+    static CommandResult wrote(Message response, @Nullable RevisionEvents events) {
+        return new CommandResult(Outcome.ok(response), null, events, List.of(), null, false);
+    }
+
+    CommandResult with(LeaseChange change) {
+        return new CommandResult(outcome, deferred, events, List.of(change), membership, compacted);
+    }
+
+    CommandResult with(List<LeaseChange> changes) {
+        return new CommandResult(outcome, deferred, events, changes, membership, compacted);
+    }
+
+    CommandResult with(@Nullable Membership changed) {
+        return new CommandResult(outcome, deferred, events, leaseChanges, changed, compacted);
+    }
+
+    /** The response still lacks the key-values that {@code reads} names, if it names any. */
+    CommandResult with(DeferredResponse.Builder reads, MvccStore store) {
+        if (reads.count() == 0 || !(outcome instanceof Outcome.Ok(var skeleton))) return this;
+        return new CommandResult(outcome, reads.build(store, skeleton), events, leaseChanges, membership, compacted);
+    }
+
+    CommandResult withCompaction() {
+        return new CommandResult(outcome, deferred, events, leaseChanges, membership, true);
+    }
+
+    ApplyResult by(long requestId, String op) {
+        return new ApplyResult(
+                requestId, requestId == 0 ? null : outcome, deferred, events, leaseChanges, membership, compacted, op);
+    }
+}

@@ -1,0 +1,71 @@
+package io.actd.persistence.state;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.Bucket;
+import io.actd.protocol.api.Member;
+import io.actd.raft.EntryId;
+import io.actd.raft.Membership;
+import io.actd.raft.SnapshotMetadata;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the last applied entry from the rows of an engine, without loading the store. Blocking I/O. */
+public final class ConsistentIndexReader {
+    private static final byte[] FIRST = {};
+
+    private ConsistentIndexReader() {}
+
+    /** The last applied entry; {@link EntryId#ZERO} if the engine holds no complete store. */
+    public static EntryId entry(Backend engine) {
+        return entry(
+                engine.get(Bucket.META, ConsistentIndex.CONSISTENT_INDEX),
+                engine.get(Bucket.META, ConsistentIndex.TERM));
+    }
+
+    /** The last applied entry, and the membership as of that entry. */
+    public static SnapshotMetadata of(Backend.View view) {
+        var entry = entry(get(view, ConsistentIndex.CONSISTENT_INDEX), get(view, ConsistentIndex.TERM));
+        var members = new ArrayList<Member>();
+        var seats = new HashMap<Long, MemberRegistration>();
+        try (var rows = view.scan(Bucket.MEMBERS, FIRST, null)) {
+            while (rows.next()) {
+                var member = MemberJson.member(rows.value());
+                members.add(member);
+                seats.put(member.getID(), MemberJson.seat(rows.value()));
+            }
+        }
+        return new SnapshotMetadata(entry.index(), entry.term(), membership(members, seats));
+    }
+
+    /** True for the row with the applied index (spec FM-68). */
+    public static boolean isIndex(Bucket bucket, byte[] key) {
+        return bucket == Bucket.META && Arrays.equals(key, ConsistentIndex.CONSISTENT_INDEX);
+    }
+
+    /** @param seats of members that have one, by their ids */
+    static Membership membership(Collection<Member> members, Map<Long, MemberRegistration> seats) {
+        var voters = new TreeSet<Long>();
+        var learners = new TreeSet<Long>();
+        for (Member member : members) {
+            boolean votes =
+                    seats.getOrDefault(member.getID(), MemberRegistration.PLAIN).votes(member);
+            (votes ? voters : learners).add(member.getID());
+        }
+        return Membership.of(voters, learners);
+    }
+
+    private static byte @Nullable [] get(Backend.View view, byte[] key) {
+        try (var rows = view.scan(Bucket.META, key, null)) {
+            return rows.next() && Arrays.equals(rows.key(), key) ? rows.value() : null;
+        }
+    }
+
+    private static EntryId entry(byte @Nullable [] index, byte @Nullable [] term) {
+        return new EntryId(term == null ? 0 : RecordCodec.uint64(term), index == null ? 0 : RecordCodec.uint64(index));
+    }
+}

@@ -1,0 +1,109 @@
+package io.actd.persistence.wal;
+
+import io.actd.persistence.environment.Disk;
+import io.actd.persistence.environment.Failpoints;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The segments on disk: a front that is only kept, and the rest up to the tail that is needed and therefore locked
+ * (spec FM-27, FM-28).
+ */
+final class SegmentList {
+    private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
+
+    /** Most bytes in segments that are kept only for peers. */
+    private static final long MOST_KEPT_BYTES = 2L << 30;
+
+    private final Disk disk;
+    private final WalOptions options;
+    private final Failpoints failpoints;
+    private final Deque<Path> kept = new ArrayDeque<>();
+    private final Deque<Segment> held;
+    private List<Segment> all;
+
+    SegmentList(Disk disk, WalOptions options, Failpoints failpoints, List<Segment> locked) {
+        this.disk = disk;
+        this.options = options;
+        this.failpoints = failpoints;
+        this.held = new ArrayDeque<>(locked);
+        this.all = List.copyOf(locked);
+    }
+
+    Segment tail() {
+        return held.getLast();
+    }
+
+    void add(Segment tail) {
+        held.addLast(tail);
+        all = List.copyOf(held);
+    }
+
+    /** All that are held, in order; never changes. */
+    List<Segment> all() {
+        return all;
+    }
+
+    /**
+     * Everything up to {@code index} is in a snapshot: lets go of the segments before the one that index is in. Of these the
+     * ones with entries from {@code keepFrom} on stay as long as there is plenty of space.
+     */
+    void release(long index, long keepFrom) throws IOException {
+        long needed = sequenceOf(index);
+        long first = needed;
+        if (keepFrom < index) {
+            long roomBytes =
+                    Math.min(MOST_KEPT_BYTES, disk.usableBytes(tail().path().resolveSibling(".")) / 4);
+            first = Math.max(sequenceOf(keepFrom), needed - roomBytes / options.segmentBytes());
+        }
+        while (held.getFirst().name().sequence() < first) {
+            var segment = held.removeFirst();
+            segment.file().close();
+            kept.addLast(segment.path());
+            all = List.copyOf(held);
+        }
+        purge();
+    }
+
+    private long sequenceOf(long index) {
+        long sequence = held.getFirst().name().sequence();
+        for (var segment : held) {
+            if (segment.name().firstIndex() < index) sequence = segment.name().sequence();
+        }
+        return sequence;
+    }
+
+    private void purge() {
+        if (options.maxWals() == 0) return;
+        var old = new ArrayList<Path>();
+        while (!kept.isEmpty() && kept.size() + held.size() > options.maxWals()) old.add(kept.removeFirst());
+        if (!old.isEmpty()) options.background().execute(() -> delete(old));
+    }
+
+    /** Oldest first; what cannot be deleted now is found again at the next start. */
+    private void delete(List<Path> segments) {
+        for (var path : segments) {
+            failpoints.hit(WalFailpoints.BEFORE_PURGE);
+            try (var file = disk.open(path)) {
+                if (!file.tryLock()) {
+                    LOG.warn("{} is no longer needed but locked by another process", path);
+                    return;
+                }
+                disk.delete(path);
+            } catch (IOException e) {
+                LOG.warn("{} is no longer needed but cannot be deleted", path, e);
+                return;
+            }
+        }
+    }
+
+    void close() throws IOException {
+        for (var segment : held) segment.file().close();
+    }
+}

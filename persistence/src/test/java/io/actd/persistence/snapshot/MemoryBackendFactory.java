@@ -1,0 +1,32 @@
+package io.actd.persistence.snapshot;
+
+import io.actd.persistence.backend.Backend;
+import io.actd.persistence.backend.BackendFactory;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.testkit.MemoryBackend;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Engines in memory, one a directory, that lose what is not synced when the machine loses power. */
+public final class MemoryBackendFactory implements BackendFactory {
+    private final Map<Path, MemoryBackend> engines = new TreeMap<>();
+
+    @Override
+    public synchronized Backend open(Path directory, Environment environment) {
+        var engine = engines.computeIfAbsent(directory, path -> new MemoryBackend());
+        engine.reopen();
+        return engine;
+    }
+
+    @Override
+    public synchronized void delete(Path directory, Environment environment) throws IOException {
+        engines.remove(directory);
+        environment.disk().delete(directory);
+    }
+
+    public synchronized void crash() {
+        engines.values().forEach(MemoryBackend::crash);
+    }
+}

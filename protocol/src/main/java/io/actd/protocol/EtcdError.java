@@ -1,0 +1,152 @@
+package io.actd.protocol;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Every refusal a client can meet, with the exact text and gRPC code of etcd (spec errors.md). Clients recognise a
+ * refusal by its text and decide about retrying by its code (spec E0.1), so both are contract.
+ */
+public enum EtcdError {
+    // request validation
+    KEY_NOT_PROVIDED(1, 3, "etcdserver: key is not provided"),
+    KEY_NOT_FOUND(2, 3, "etcdserver: key not found"),
+    VALUE_PROVIDED(3, 3, "etcdserver: value is provided"),
+    LEASE_PROVIDED(4, 3, "etcdserver: lease is provided"),
+    TOO_MANY_OPS(5, 3, "etcdserver: too many operations in txn request"),
+    DUPLICATE_KEY(6, 3, "etcdserver: duplicate key given in txn request"),
+    INVALID_SORT_OPTION(7, 3, "etcdserver: invalid sort option"),
+    INVALID_CLIENT_API_VERSION(8, 3, "etcdserver: invalid client api version"),
+    REQUEST_TOO_LARGE(9, 3, "etcdserver: request is too large"),
+    BAD_MEMBER_URLS(10, 3, "etcdserver: given member URLs are invalid"),
+    STREAM_SORT_UNSUPPORTED(11, 12, "RangeStream does not support custom sort orders"),
+    STREAM_FILTER_UNSUPPORTED(12, 12, "RangeStream does not support revision filters"),
+    UNKNOWN_METHOD(13, 2, "etcdserver: unknown method"),
+    INVALID_ALARM_ACTION(14, 3, "etcdserver: invalid alarm action"),
+
+    // mvcc
+    COMPACTED(15, 11, "etcdserver: mvcc: required revision has been compacted"),
+    FUTURE_REVISION(16, 11, "etcdserver: mvcc: required revision is a future revision"),
+    NO_SPACE(17, 8, "etcdserver: mvcc: database space exceeded"),
+    CORRUPT(18, 15, "etcdserver: corrupt cluster"),
+
+    // leases
+    LEASE_NOT_FOUND(19, 5, "etcdserver: requested lease not found"),
+    LEASE_EXISTS(20, 9, "etcdserver: lease already exists"),
+    LEASE_TTL_TOO_LARGE(21, 11, "etcdserver: too large lease TTL"),
+    /** Only in actd: the response would not fit into the memory of the member. */
+    LEASE_LIST_TOO_LARGE(110, 8, "etcdserver: too many leases or lease keys for one response"),
+    NOT_PRIMARY_LESSOR(22, 2, "not a primary lessor"),
+    TIMEOUT_WAITING_APPLIED(23, 14, "etcdserver: request timed out, waiting for the applied index took too long"),
+
+    // membership
+    MEMBER_EXISTS(24, 9, "etcdserver: member ID already exist"),
+    PEER_URL_EXISTS(25, 9, "etcdserver: Peer URLs already exists"),
+    NOT_ENOUGH_STARTED(26, 2, "etcdserver: re-configuration failed due to not enough started members"),
+    UNHEALTHY(27, 14, "etcdserver: unhealthy cluster"),
+    MEMBER_NOT_FOUND(28, 5, "etcdserver: member not found"),
+    MEMBER_NOT_LEARNER(29, 9, "etcdserver: can only promote a learner member"),
+    LEARNER_NOT_READY(30, 9, "etcdserver: can only promote a learner member which is in sync with leader"),
+    TOO_MANY_LEARNERS(31, 9, "etcdserver: too many learner members in cluster"),
+    NOT_SUPPORTED_FOR_LEARNER(32, 9, "etcdserver: rpc not supported for learner"),
+    CLUSTER_ID_MISMATCH(33, 9, "etcdserver: cluster ID mismatch"),
+
+    // auth
+    ROOT_USER_MISSING(34, 9, "etcdserver: root user does not exist"),
+    ROOT_ROLE_MISSING(35, 9, "etcdserver: root user does not have root role"),
+    USER_EXISTS(36, 9, "etcdserver: user name already exists"),
+    USER_EMPTY(37, 3, "etcdserver: user name is empty"),
+    USER_NOT_FOUND(38, 9, "etcdserver: user name not found"),
+    ROLE_EXISTS(39, 9, "etcdserver: role name already exists"),
+    ROLE_NOT_FOUND(40, 9, "etcdserver: role name not found"),
+    ROLE_EMPTY(41, 3, "etcdserver: role name is empty"),
+    AUTH_FAILED(42, 3, "etcdserver: authentication failed, invalid user ID or password"),
+    PERMISSION_NOT_GIVEN(43, 3, "etcdserver: permission not given"),
+    PERMISSION_DENIED(44, 7, "etcdserver: permission denied"),
+    ROLE_NOT_GRANTED(45, 9, "etcdserver: role is not granted to the user"),
+    PERMISSION_NOT_GRANTED(46, 9, "etcdserver: permission is not granted to the role"),
+    AUTH_NOT_ENABLED(47, 9, "etcdserver: authentication is not enabled"),
+    INVALID_AUTH_TOKEN(48, 16, "etcdserver: invalid auth token"),
+    INVALID_AUTH_MANAGEMENT(49, 3, "etcdserver: invalid auth management"),
+    AUTH_OLD_REVISION(50, 3, "etcdserver: revision of auth store is old"),
+    NO_PASSWORD_USER(68, 2, "auth: authentication failed, password was given for no password user"),
+    PASSWORD_TOO_LONG(69, 2, "bcrypt: password length exceeds 72 bytes"),
+    VERIFY_ONLY_KEY(70, 2, "auth: token signing attempted with verify-only key"),
+    /** Only in actd. */
+    AUTH_STORE_FULL(
+            80,
+            8,
+            "etcdserver: no memory for more users, roles, permissions or alarms; delete some, or give every member a larger heap"),
+
+    // availability
+    NO_LEADER(51, 14, "etcdserver: no leader"),
+    NOT_LEADER(52, 9, "etcdserver: not leader"),
+    LEADER_CHANGED(53, 14, "etcdserver: leader changed"),
+    NOT_CAPABLE(54, 9, "etcdserver: not capable"),
+    STOPPED(55, 14, "etcdserver: server stopped"),
+    TIMEOUT(56, 14, "etcdserver: request timed out"),
+    TIMEOUT_LEADER_FAIL(57, 14, "etcdserver: request timed out, possibly due to previous leader failure"),
+    TIMEOUT_CONNECTION_LOST(58, 14, "etcdserver: request timed out, possibly due to connection lost"),
+    TIMEOUT_LEADER_TRANSFER(59, 2, "etcdserver: request timed out, leader transfer took too long"),
+    BAD_TRANSFEREE(60, 9, "etcdserver: bad leader transferee"),
+    TOO_MANY_REQUESTS(61, 2, "etcdserver: too many requests"),
+    PROPOSAL_DROPPED(62, 2, "raft proposal dropped"),
+    /** Only in actd: members of etcd go on serving corrupt data. Clients try another member. */
+    STORE_CORRUPT(75, 14, "etcdserver: the data of this member is corrupt, it is being replaced"),
+    /** Only in actd, and the only error after which the request has certainly taken effect. Clients do not retry its code. */
+    RESPONSE_DROPPED(90, 8, "etcdserver: the write was applied, but its response could not be sent"),
+    DEADLINE_EXCEEDED(63, 4, "context deadline exceeded"),
+    CANCELED(64, 1, "etcdserver: request canceled"),
+    WATCH_CANCELED(65, 1, "etcdserver: watch canceled"),
+
+    // downgrade
+    DOWNGRADE_FORMAT(71, 3, "etcdserver: wrong downgrade target version format"),
+    DOWNGRADE_TARGET(72, 3, "etcdserver: invalid downgrade target version"),
+    CLUSTER_VERSION_UNKNOWN(73, 9, "etcdserver: cluster version not found during downgrade"),
+    DOWNGRADE_IN_PROGRESS(74, 9, "etcdserver: cluster has a downgrade job in progress"),
+
+    // watch cancel reasons
+    WATCH_RANGE_EMPTY(66, 3, "mvcc: watcher range is empty"),
+    WATCH_DUPLICATE_ID(67, 3, "mvcc: duplicate watch ID provided on the WatchStream"),
+
+    // watches, only in actd
+    TOO_MANY_WATCHES(100, 8, "etcdserver: too many watches: the memory limit for watches is reached"),
+    WATCH_RESPONSE_TOO_LARGE(
+            101, 8, "etcdserver: the events of one revision exceed 2 GiB: create the watch with the fragment option"),
+    /** Clients retry this code, and resume their watches after the last complete revision. */
+    WATCH_INTERRUPTED(102, 14, "etcdserver: a compaction or a snapshot interrupted a large watch response");
+
+    private static final Map<Integer, EtcdError> BY_NUMBER =
+            Stream.of(values()).collect(Collectors.toUnmodifiableMap(EtcdError::number, refusal -> refusal));
+
+    private final int number;
+    private final int code;
+    private final String text;
+
+    EtcdError(int number, int code, String text) {
+        this.number = number;
+        this.code = code;
+        this.text = text;
+    }
+
+    /** The refusal of that number; {@link #NOT_CAPABLE} if this version does not know it. */
+    public static EtcdError of(int number) {
+        return BY_NUMBER.getOrDefault(number, NOT_CAPABLE);
+    }
+
+    /** The number by which members name this refusal to each other: 1 or more, and never reused for another refusal. */
+    public int number() {
+        return number;
+    }
+
+    /** gRPC status code, 0 to 16. */
+    public int code() {
+        return code;
+    }
+
+    /** The message as clients compare it. */
+    public String text() {
+        return text;
+    }
+}

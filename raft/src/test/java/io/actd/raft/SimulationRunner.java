@@ -1,0 +1,53 @@
+package io.actd.raft;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the simulation for one seed. As a program it tries seeds until a check fails ({@code testing/mutation-test} runs it with
+ * rules that have a bug in them).
+ */
+final class SimulationRunner {
+    private static final int STEPS = 6_000;
+
+    private SimulationRunner() {}
+
+    /**
+     * Runs one seed. Returns the commit index before all faults were healed.
+     *
+     * @throws RuntimeException or an Error if a check fails
+     */
+    static long run(long seed, int voters) {
+        var simulation = new RaftSimulation(seed, voters);
+        simulation.run(STEPS);
+        long committed = simulation.committed();
+        simulation.calmDown();
+        return committed;
+    }
+
+    /**
+     * Arguments: number of voters, and the largest number of seeds to try. If a check fails, prints
+     * {@code caught SEED WHAT} and exits with 0, otherwise exits with 1.
+     */
+    public static void main(String[] args) {
+        int voters = Integer.parseInt(args[0]);
+        long seeds = Long.parseLong(args[1]);
+        for (long seed = 1; seed <= seeds; seed++) {
+            Throwable broken = broken(seed, voters);
+            if (broken != null) {
+                System.out.println("caught " + seed + " "
+                        + String.valueOf(broken.getMessage()).replaceAll("\\s+", " "));
+                System.exit(0);
+            }
+        }
+        System.exit(1);
+    }
+
+    private static @Nullable Throwable broken(long seed, int voters) {
+        try {
+            run(seed, voters);
+            return null;
+        } catch (RuntimeException | Error e) {
+            return e;
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.actd.raft;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member with its disk and its state machine. Nothing happens by itself: the test decides when a write ends, when
+ * entries are applied, and when the process dies.
+ */
+final class TestNode {
+    /** Takes the effects that this node does not carry out itself. */
+    interface Environment {
+        void send(Message message);
+
+        void effect(TestNode node, Event event, Effect effect);
+
+        /** All effects of the event are carried out, or under way. */
+        default void after(TestNode node, Event event) {}
+
+        /** The store last received from a leader, null if it has another mark or there is none. */
+        @Nullable
+        TestStateMachine received(TestNode node, SnapshotMetadata mark);
+    }
+
+    private final RaftConfig config;
+    private final Environment environment;
+    private final TestDisk disk;
+    private final Deque<Effect> writes = new ArrayDeque<>();
+    private final Deque<Entry> toApply = new ArrayDeque<>();
+    private TestStateMachine store;
+    private TestStateMachine durableStore;
+    private Raft raft;
+
+    TestNode(RaftConfig config, TestDisk disk, Membership initial, long seed, Environment environment) {
+        this.config = config;
+        this.environment = environment;
+        this.disk = disk;
+        this.durableStore = new TestStateMachine(initial);
+        this.store = durableStore.copy();
+        this.raft = start(seed);
+    }
+
+    private Raft start(long seed) {
+        var recovered = new RecoveredState(
+                disk.hardState(), disk.mark(), disk.entries(), store.membership(), store.appliedIndex());
+        return new Raft(config, recovered, new Random(seed));
+    }
+
+    /**
+     * The process dies and starts anew. Unfinished writes are lost.
+     *
+     * @param storeSurvives if false, the store loses everything since its last sync
+     */
+    void restart(long seed, boolean storeSurvives) {
+        if (storeSurvives) {
+            durableStore = store;
+        }
+        writes.clear();
+        toApply.clear();
+        store = durableStore.copy();
+        raft = start(seed);
+    }
+
+    long id() {
+        return config.self();
+    }
+
+    Raft raft() {
+        return raft;
+    }
+
+    TestDisk disk() {
+        return disk;
+    }
+
+    TestStateMachine store() {
+        return store;
+    }
+
+    void on(Event event) {
+        for (Effect effect : raft.on(event).effects()) {
+            switch (effect) {
+                case Effect.Persist persist -> writes.addLast(persist);
+                case Effect.InstallSnapshot install -> writes.addLast(install);
+                case Effect.ReadLog read -> writes.addLast(read);
+                case Effect.Send send -> environment.send(send.message());
+                case Effect.Commit commit -> toApply.addAll(commit.entries());
+                default -> {}
+            }
+            environment.effect(this, event, effect);
+        }
+        environment.after(this, event);
+    }
+
+    boolean hasWrites() {
+        return !writes.isEmpty();
+    }
+
+    /** The oldest write becomes durable. */
+    void write() {
+        switch (writes.removeFirst()) {
+            case Effect.Persist persist -> {
+                disk.write(persist);
+                persist.thenSend().forEach(environment::send);
+                on(new Event.Persisted(persist.last()));
+            }
+            case Effect.InstallSnapshot install -> install(install.mark());
+            case Effect.ReadLog read -> on(disk.read(read));
+            default -> throw new AssertionError();
+        }
+    }
+
+    /** The oldest write becomes durable, but the process dies before it can report that. */
+    void writeSilently() {
+        if (writes.removeFirst() instanceof Effect.Persist persist) {
+            disk.write(persist);
+        }
+    }
+
+    private void install(SnapshotMetadata mark) {
+        TestStateMachine received = environment.received(this, mark);
+        if (received == null) {
+            on(new Event.SnapshotAbandoned(mark));
+            return;
+        }
+        applyAll();
+        store = received.copy();
+        durableStore = received.copy();
+        disk.mark(mark);
+        on(new Event.SnapshotInstalled(mark));
+    }
+
+    boolean hasToApply() {
+        return !toApply.isEmpty();
+    }
+
+    /** Applies the next committed entry. */
+    void apply() {
+        Entry entry = toApply.removeFirst();
+        store.apply(entry);
+        if (entry.type() == Entry.Type.CONF_CHANGE) {
+            on(new Event.MembershipApplied(entry.index(), store.membership()));
+        }
+        on(new Event.Applied(entry.index()));
+    }
+
+    void applyAll() {
+        while (hasToApply()) {
+            apply();
+        }
+    }
+
+    /** Makes the store durable and forgets the log before it. */
+    void compact(long keepEntries) {
+        SnapshotMetadata mark = store.mark();
+        if (mark.index() > disk.mark().index() && disk.entries().stream().anyMatch(e -> e.id().equals(mark.id()))) {
+            durableStore = store.copy();
+            disk.mark(mark);
+            on(new Event.Compact(mark, keepEntries, keepEntries == 0 ? 0 : Long.MAX_VALUE));
+        }
+    }
+
+    void propose(String... words) {
+        on(new Event.Propose(
+                Entry.Type.NORMAL,
+                List.of(words).stream().map(TestStateMachine::payload).toList()));
+    }
+
+    void proposeChange(String change) {
+        on(new Event.Propose(Entry.Type.CONF_CHANGE, List.of(TestStateMachine.payload(change))));
+    }
+}

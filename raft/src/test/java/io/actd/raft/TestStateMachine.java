@@ -1,0 +1,77 @@
+package io.actd.raft;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A state machine that remembers every applied entry. Its payloads are words; a conf change reads {@code voter 4},
+ * {@code learner 4} or {@code remove 4}.
+ */
+final class TestStateMachine {
+    private final List<Entry> applied = new ArrayList<>();
+    private Membership membership;
+
+    TestStateMachine(Membership membership) {
+        this.membership = membership;
+    }
+
+    TestStateMachine copy() {
+        var copy = new TestStateMachine(membership);
+        copy.applied.addAll(applied);
+        return copy;
+    }
+
+    long appliedIndex() {
+        return applied.size();
+    }
+
+    Membership membership() {
+        return membership;
+    }
+
+    List<Entry> history() {
+        return applied;
+    }
+
+    SnapshotMetadata mark() {
+        if (applied.isEmpty()) {
+            return new SnapshotMetadata(0, 0, membership);
+        }
+        Entry last = applied.get(applied.size() - 1);
+        return new SnapshotMetadata(last.index(), last.term(), membership);
+    }
+
+    void apply(Entry entry) {
+        if (entry.index() != applied.size() + 1) {
+            throw new AssertionError("applied " + applied.size() + ", then " + entry.id());
+        }
+        applied.add(entry);
+        if (entry.type() == Entry.Type.CONF_CHANGE) {
+            Membership changed = changed(membership, text(entry.payload()));
+            // A change that leaves fewer than two voters has no effect. If the leader removed itself from a
+            // group of two and died, or all its messages were lost, the other voter would wait for its vote
+            // for ever, since a change counts only once applied.
+            membership = changed.voters().size() < 2 ? membership : changed;
+        }
+    }
+
+    private static Membership changed(Membership before, String change) {
+        String[] words = change.split(" ", 2);
+        long id = Long.parseLong(words[1]);
+        return switch (words[0]) {
+            case "voter" -> before.withVoter(id);
+            case "learner" -> before.withLearner(id);
+            case "remove" -> before.without(id);
+            default -> throw new AssertionError(change);
+        };
+    }
+
+    static Payload payload(String text) {
+        return Payload.of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String text(Payload payload) {
+        return new String(payload.bytes(), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,203 @@
+package io.actd.simulation;
+
+import ch.qos.logback.classic.Level;
+import io.actd.persistence.environment.Clock;
+import io.actd.persistence.environment.Environment;
+import io.actd.persistence.environment.Failpoints;
+import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.persistence.wal.CorruptWalException;
+import io.actd.persistence.wal.Wal;
+import io.actd.persistence.wal.WalBatch;
+import io.actd.persistence.wal.WalMetadata;
+import io.actd.persistence.wal.WalOptions;
+import io.actd.persistence.wal.WalRecovery;
+import io.actd.raft.Entry;
+import io.actd.raft.HardState;
+import io.actd.raft.Payload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Reads one segment of a log that is cut at every byte, and with every bit flipped, one at a time (track record D12, D15).
+ *
+ * <p>From a cut log, a member must recover all batches that ended before the cut, and no wrong entries. A log that is cut in its
+ * head must be refused. A log with a flipped bit must be refused, or still be read completely.
+ */
+public final class WalCorruptionCheck {
+    private static final Path DIRECTORY = Path.of("/log");
+    private static final Path SEGMENT = DIRECTORY.resolve("0000000000000000-0000000000000000.wal");
+    private static final int WORD_BYTES = Long.BYTES;
+    private static final int ROOM_FOR_THE_LAST_BATCH = 8192;
+    private static final int LARGEST_PAYLOAD = 900;
+    private static final long SELF = 7;
+
+    /**
+     * The result for cut logs.
+     *
+     * @param tried number of cuts
+     * @param problems a line for each log that was not read as promised
+     */
+    public record Cuts(long tried, List<String> problems) {}
+
+    /**
+     * The result for logs with a flipped bit.
+     *
+     * @param detected number of logs that were refused
+     * @param harmless number of logs that were read completely all the same
+     * @param problems a line for each of the others
+     */
+    public record Flips(long detected, long harmless, List<String> problems) {}
+
+    private final WalOptions options;
+    private final List<Entry> written = new ArrayList<>();
+    /** The number of complete entries in the log, by the log's length in bytes. */
+    private final TreeMap<Integer, Integer> countByEnd = new TreeMap<>();
+
+    private final byte[] whole;
+    private final int end;
+
+    /** @param bytes approximate length of the log */
+    public WalCorruptionCheck(long seed, int bytes) {
+        options = WalOptions.DEFAULTS.withSegmentBytes(bytes + ROOM_FOR_THE_LAST_BATCH);
+        var random = new SplittableRandom(seed);
+        var disk = new SimulatedDisk();
+        try (var wal = Wal.create(environment(disk), DIRECTORY, new WalMetadata(SELF, SELF), options)) {
+            for (int last = note(disk); last < bytes; last = note(disk)) {
+                wal.append(batch(random));
+            }
+        }
+        whole = content(disk);
+        end = countByEnd.lastKey();
+    }
+
+    private WalBatch batch(SplittableRandom random) {
+        var entries = new ArrayList<Entry>();
+        for (int i = random.nextInt(4); i >= 0; i--) {
+            var payload = new byte[random.nextInt(LARGEST_PAYLOAD)];
+            random.nextBytes(payload);
+            entries.add(new Entry(1, written.size() + 1L, Entry.Type.NORMAL, Payload.of(payload)));
+            written.add(entries.getLast());
+        }
+        return new WalBatch(entries, new HardState(1, SELF, written.size()), null, true);
+    }
+
+    /** Records and returns the log's present end. A record's last byte is not zero, and records are padded to whole words. */
+    private int note(SimulatedDisk disk) {
+        var bytes = content(disk);
+        int used = bytes.length;
+        while (bytes[used - 1] == 0) used--;
+        int wordEnd = (used + WORD_BYTES - 1) / WORD_BYTES * WORD_BYTES;
+        countByEnd.put(wordEnd, written.size());
+        return wordEnd;
+    }
+
+    /** Reads the log cut to every possible length. */
+    public Cuts cuts() {
+        var problems = new ArrayList<String>();
+        LogCapture.read(Level.ERROR, (level, expected) -> {}); // ignores the message about a torn end for each cut
+        try {
+            for (int length = 0; length < end; length++) {
+                var problem = problemOfCut(length);
+                if (!problem.isEmpty()) problems.add("cut at " + length + ": " + problem);
+            }
+        } finally {
+            LogCapture.stopReading();
+        }
+        return new Cuts(end, problems);
+    }
+
+    private String problemOfCut(int length) {
+        var before = countByEnd.floorEntry(length);
+        try (var wal = Wal.open(environment(diskWith(Arrays.copyOf(whole, length))), DIRECTORY, options)) {
+            if (before == null) return "started without its head";
+            var found = wal.recovered().entries();
+            if (found.size() < before.getValue()) return found.size() + " entries of " + before.getValue();
+            return isPrefix(found) ? "" : "other entries than were written";
+        } catch (CorruptWalException e) {
+            return before == null ? "" : String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Reads the log once with each of its bits flipped. */
+    public Flips flips() {
+        var problems = new ArrayList<String>();
+        var disk = diskWith(whole);
+        long bits = end * (long) Byte.SIZE;
+        long detected = 0;
+        long harmless = 0;
+        for (long bit = 0; bit < bits; bit++) {
+            flip(disk, bit);
+            try {
+                var problem = problemOfFlip(Wal.read(disk, DIRECTORY));
+                if (problem.isEmpty()) harmless++;
+                else problems.add("bit " + bit + ": " + problem);
+            } catch (CorruptWalException expected) {
+                assert expected.offset() >= 0;
+                detected++;
+            }
+            flip(disk, bit);
+        }
+        return new Flips(detected, harmless, problems);
+    }
+
+    private String problemOfFlip(WalRecovery found) {
+        if (found.entries().size() != written.size() || !isPrefix(found.entries())) return "entries changed";
+        return found.hardState().commitIndex() == written.size() ? "" : "state changed";
+    }
+
+    private static void flip(SimulatedDisk disk, long bit) {
+        try {
+            disk.flipBit(SEGMENT, bit / Byte.SIZE, (int) (bit % Byte.SIZE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean isPrefix(List<Entry> found) {
+        for (int i = 0; i < found.size(); i++) {
+            Entry is = found.get(i);
+            Entry was = written.get(i);
+            boolean same = is.index() == was.index()
+                    && is.term() == was.term()
+                    && Arrays.equals(is.payload().bytes(), was.payload().bytes());
+            if (!same) return false;
+        }
+        return true;
+    }
+
+    private static Environment environment(SimulatedDisk disk) {
+        return new Environment(Clock.system(), disk, new SplittableRandom(1), new Failpoints());
+    }
+
+    private static SimulatedDisk diskWith(byte[] segment) {
+        var disk = new SimulatedDisk();
+        try {
+            disk.createDirectories(DIRECTORY);
+            try (var file = disk.open(SEGMENT)) {
+                file.write(new ByteBuffer[] {ByteBuffer.wrap(segment)}, 0);
+                file.sync();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return disk;
+    }
+
+    private static byte[] content(SimulatedDisk disk) {
+        try (var file = disk.openReadOnly(SEGMENT)) {
+            var bytes = new byte[(int) file.size()];
+            var into = ByteBuffer.wrap(bytes);
+            while (into.hasRemaining()) file.read(into, into.position());
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

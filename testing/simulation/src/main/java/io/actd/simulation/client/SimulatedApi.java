@@ -1,0 +1,101 @@
+package io.actd.simulation.client;
+
+import com.google.protobuf.Message;
+import io.actd.actors.api.ReadTask;
+import io.actd.actors.api.ResponseCallback;
+import io.actd.actors.member.MemberApi;
+import io.actd.persistence.state.AuthInfo;
+import io.actd.persistence.state.Command;
+import io.actd.persistence.state.RequestChecks;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.Feature;
+import io.actd.protocol.Outcome;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.InternalRaftRequest;
+import io.actd.protocol.api.LeaseGrantRequest;
+import io.actd.protocol.api.LeaseKeepAliveRequest;
+import io.actd.protocol.api.LeaseRevokeRequest;
+import io.actd.protocol.api.LeaseTimeToLiveRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestHeader;
+import io.actd.protocol.api.TxnRequest;
+import java.util.function.Supplier;
+
+/** Executes requests as the API layer does after its checks, but without a network. Runs in the member's process. */
+final class SimulatedApi {
+    private SimulatedApi() {}
+
+    static void serve(MemberApi member, Message request, ResponseCallback reply) {
+        switch (request) {
+            case RangeRequest range -> {
+                if (range.getSerializable()) reply.done(member.state().range(range));
+                else read(member, () -> member.state().range(range), reply);
+            }
+            case TxnRequest txn
+            when RequestChecks.isReadOnly(txn) -> {
+                if (RequestChecks.isSerializable(txn)) reply.done(member.state().readOnlyTxn(txn));
+                else read(member, () -> member.state().readOnlyTxn(txn), reply);
+            }
+            case TxnRequest txn -> write(member, command(member).setTxn(txn), reply);
+            case PutRequest put -> write(member, command(member).setPut(put), reply);
+            case DeleteRangeRequest delete -> write(member, command(member).setDeleteRange(delete), reply);
+            case CompactionRequest compaction -> write(member, command(member).setCompaction(compaction), reply);
+            case LeaseGrantRequest grant -> write(member, command(member).setLeaseGrant(grant), reply);
+            case LeaseRevokeRequest revoke -> write(member, command(member).setLeaseRevoke(revoke), reply);
+            case LeaseKeepAliveRequest keepAlive -> member.keepAlive(keepAlive.getID(), reply);
+            case LeaseTimeToLiveRequest ask -> member.timeToLive(ask.getID(), ask.getKeys(), reply);
+            case InternalRaftRequest asUser -> serveUser(member, asUser, reply);
+            default ->
+                throw new IllegalArgumentException(
+                        request.getDescriptorForType().getFullName());
+        }
+    }
+
+    private static InternalRaftRequest.Builder command(MemberApi member) {
+        return InternalRaftRequest.newBuilder().setHeader(Command.byMember(member.nextRequestId()));
+    }
+
+    /** Executes a request with the permissions of the user in its header. */
+    private static void serveUser(MemberApi member, InternalRaftRequest request, ResponseCallback reply) {
+        var state = member.state();
+        var user = request.getHeader().getUsername();
+        if (!state.members().allows(Feature.USERS)) {
+            reply.done(Outcome.refused(EtcdError.NOT_CAPABLE));
+        } else if (request.hasRange()) {
+            read(
+                    member,
+                    () -> {
+                        var who = new AuthInfo(user, state.auth().revision());
+                        var refusal = state.checks(who).read(request.getRange());
+                        return refusal == null ? state.range(request.getRange()) : Outcome.refused(refusal);
+                    },
+                    reply);
+        } else {
+            var header = RequestHeader.newBuilder()
+                    .setID(member.nextRequestId())
+                    .setUsername(user)
+                    .setAuthRevision(state.auth().revision());
+            write(member, request.toBuilder().setHeader(header), reply);
+        }
+    }
+
+    private static void write(MemberApi member, InternalRaftRequest.Builder request, ResponseCallback reply) {
+        member.propose(Command.of(request.build()), reply);
+    }
+
+    private static void read(MemberApi member, Supplier<Outcome> read, ResponseCallback reply) {
+        member.linearizableRead(new ReadTask() {
+            @Override
+            public void run() {
+                reply.done(read.get());
+            }
+
+            @Override
+            public void refused(EtcdError refusal) {
+                reply.done(Outcome.refused(refusal));
+            }
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package io.actd.simulation.cluster;
+
+import io.actd.persistence.testkit.SimulatedDisk;
+import io.actd.persistence.testkit.SimulatedDisk.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+
+/** The present faults of one machine's disk: slow syncs and failing operations. */
+final class DiskFaults implements SimulatedDisk.Fault {
+    /** Called for each operation that fails. */
+    @FunctionalInterface
+    interface Failed {
+        void failed(Operation operation, Path path);
+    }
+
+    static final String ERROR = "Input/output error";
+
+    private static final long USUAL_SYNC_NANOS = 400_000;
+
+    private final SplittableRandom random;
+    private final Failed listener;
+    private long slowNanos;
+    private long slowUntilNanos;
+    private int failingOf1000;
+    private long slowSyncs;
+    private long failures;
+
+    DiskFaults(SplittableRandom random, Failed listener) {
+        this.random = random;
+        this.listener = listener;
+    }
+
+    /** From now on each sync takes up to {@code nanos} longer; a negative number takes this back. */
+    void slowBy(long nanos) {
+        slowNanos += nanos;
+    }
+
+    /** From now on, of a thousand operations {@code of1000} more fail; a negative number takes this back. */
+    void fail(int of1000) {
+        failingOf1000 += of1000;
+    }
+
+    /** The duration of a sync that begins now. */
+    long syncNanos(long nowNanos) {
+        long usual = USUAL_SYNC_NANOS / 2 + random.nextLong(USUAL_SYNC_NANOS);
+        if (slowNanos == 0) return usual;
+        slowSyncs++;
+        long slow = usual + slowNanos / 2 + random.nextLong(slowNanos);
+        slowUntilNanos = Math.max(slowUntilNanos, nowNanos + slow);
+        return slow;
+    }
+
+    /** The end of the last slow sync, which may be in the future. */
+    long slowUntilNanos() {
+        return slowUntilNanos;
+    }
+
+    /** The number of slow syncs so far. */
+    long slowSyncs() {
+        return slowSyncs;
+    }
+
+    /** The number of failed operations so far. */
+    long failures() {
+        return failures;
+    }
+
+    @Override
+    public void before(Operation operation, Path path) throws IOException {
+        if (failingOf1000 == 0 || random.nextInt(1000) >= failingOf1000) return;
+        failures++;
+        listener.failed(operation, path);
+        throw new IOException(ERROR);
+    }
+}

@@ -1,0 +1,40 @@
+package io.actd.simulation.mutation;
+
+import io.actd.simulation.Plan;
+import io.actd.simulation.Simulation;
+import io.actd.simulation.scenario.Scenarios;
+import java.util.function.LongFunction;
+
+/**
+ * Simulates until a promise is broken, in its own process, whose class path begins with the classes that have the bug. Arguments:
+ * number of members, the most seeds, and optionally a scenario. The {@link MutationTester} reads its last line.
+ */
+final class MutantRun {
+    static final String CAUGHT = "caught ";
+
+    private MutantRun() {}
+
+    public static void main(String[] args) {
+        int members = Integer.parseInt(args[0]);
+        long seeds = Long.parseLong(args[1]);
+        LongFunction<Plan> plans = args.length > 2 ? Scenarios.named(args[2])::plan : seed -> Plan.mixed(seed, members);
+        for (long seed = 1; seed <= seeds; seed++) {
+            var violation = violation(plans.apply(seed));
+            if (!violation.isEmpty()) {
+                System.out.println(CAUGHT + seed + " " + violation.replaceAll("\\s+", " "));
+                System.exit(0);
+            }
+        }
+        System.exit(1);
+    }
+
+    /** The broken promise; empty if there is none. An exception also means that the bug was found. */
+    private static String violation(Plan plan) {
+        try {
+            var report = Simulation.run(plan);
+            return report.ok() ? "" : report.violations().getFirst();
+        } catch (RuntimeException | AssertionError e) {
+            return "THROWN " + e;
+        }
+    }
+}

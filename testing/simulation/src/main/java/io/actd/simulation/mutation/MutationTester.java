@@ -1,0 +1,203 @@
+package io.actd.simulation.mutation;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import javax.tools.ToolProvider;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs simulations with each mutant, and prints the broken promise and the number of seeds until it was found. */
+final class MutationTester {
+    /**
+     * The result for a mutant.
+     *
+     * @param seeds number of seeds until it was found; 0 if it was not
+     * @param by the broken promise; empty if it was not found
+     */
+    record Finding(Mutant mutant, long seeds, String by) {
+        boolean caught() {
+            return !by.isEmpty();
+        }
+
+        String row() {
+            return "| %s | %s | %s | %s | %s |"
+                    .formatted(
+                            mutant.name(),
+                            mutant.scenario(),
+                            mutant.what(),
+                            caught() ? by : "**nothing**",
+                            caught() ? Long.toString(seeds) : "–");
+        }
+    }
+
+    static final Path MUTANTS = Path.of("simulation", "mutants");
+
+    private static final String HEAD = """
+            | bug | source | what goes wrong | caught by | seeds needed |
+            |---|---|---|---|--:|""";
+
+    private final Path root;
+    private final Path scratch;
+    private final Duration patience;
+
+    /**
+     * @param root of the project
+     * @param scratch directory for changed sources and classes
+     * @param patience longest time for each mutant
+     */
+    MutationTester(Path root, Path scratch, Duration patience) {
+        this.root = root;
+        this.scratch = scratch;
+        this.patience = patience;
+    }
+
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new Run()).execute(args));
+    }
+
+    @Command(
+            name = "testing/mutation-test",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = {
+                "Puts each bug of testing/simulation/mutants into a copy of the product, and simulates until a check fails. Prints a table; fails if a bug is not found."
+            })
+    private static final class Run implements Callable<Integer> {
+        @Option(
+                names = "--seeds",
+                paramLabel = "N",
+                description = "the most seeds for each bug (default: ${DEFAULT-VALUE})")
+        private long seeds = 100_000;
+
+        @Option(
+                names = "--patience",
+                paramLabel = "SECONDS",
+                description = "the timeout for each bug (default: ${DEFAULT-VALUE})")
+        private long timeoutSeconds = 240;
+
+        @Parameters(paramLabel = "NAME", description = "only the bugs whose names begin so")
+        private List<String> names = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            var root = Path.of("").toAbsolutePath();
+            var museum = new MutationTester(
+                    root, root.resolve("simulation/target/museum"), Duration.ofSeconds(timeoutSeconds));
+            System.out.println(HEAD);
+            boolean allCaught = true;
+            for (var mutant : Mutant.all(root.resolve(MUTANTS))) {
+                if (!names.isEmpty() && names.stream().noneMatch(mutant.name()::startsWith)) continue;
+                var finding = museum.show(mutant, seeds);
+                System.out.println(finding.row());
+                allCaught &= finding.caught();
+            }
+            return allCaught ? 0 : 1;
+        }
+    }
+
+    /** Compiles the mutant, and simulates up to {@code seeds} seeds. */
+    Finding show(Mutant mutant, long seeds) {
+        try {
+            return simulate(mutant, compile(mutant), seeds);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String classPath() {
+        return System.getProperty("java.class.path");
+    }
+
+    /** Compiles only the changed files; all other classes are those of the product. */
+    private Path compile(Mutant mutant) throws IOException {
+        var directory = scratch.resolve(mutant.name());
+        var classes = Files.createDirectories(directory.resolve("classes"));
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath()));
+        for (var file : mutant.applyTo(root).entrySet()) {
+            var source = directory.resolve(file.getKey());
+            Files.createDirectories(source.resolveSibling("."));
+            Files.writeString(source, file.getValue());
+            arguments.add(source.toString());
+        }
+        var complaints = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, complaints, complaints, arguments.toArray(String[]::new));
+        if (status != 0)
+            throw new IllegalStateException(
+                    mutant.name() + " does not compile: " + complaints.toString(StandardCharsets.UTF_8));
+        return classes;
+    }
+
+    private Finding simulate(Mutant mutant, Path classes, long seeds) throws IOException, InterruptedException {
+        var program =
+                switch (mutant.environment()) {
+                    case CLUSTER -> MutantRun.class.getName();
+                    case RULES -> "io.actd.raft.SimulationRunner";
+                };
+        var where = List.of(
+                classes.toString(), root.resolve("raft/target/test-classes").toString(), classPath());
+        var arguments = new ArrayList<>(List.of(program, Integer.toString(mutant.members()), Long.toString(seeds)));
+        if (!mutant.played().isEmpty()) arguments.add(mutant.played());
+        var caught = run(mutant, where, arguments);
+        if (caught.isEmpty()) return new Finding(mutant, 0, "");
+        var words = caught.split(" ", 2);
+        return new Finding(mutant, Long.parseLong(words[0]), promise(words[1]));
+    }
+
+    /** Runs the program, and returns its text behind {@link MutantRun#CAUGHT}; empty if there is none in time. */
+    private String run(Mutant mutant, List<String> where, List<String> program)
+            throws IOException, InterruptedException {
+        var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        var output = scratch.resolve(mutant.name() + ".txt");
+        List<String> command = new ArrayList<>(List.of(
+                java,
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-Dpekko.actor.default-dispatcher.fork-join-executor.minimum-runnable=-1",
+                "--sun-misc-unsafe-memory-access=allow",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                String.join(File.pathSeparator, where)));
+        command.addAll(program);
+        var process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            process.destroyForcibly().waitFor();
+            return "";
+        }
+        var last = "";
+        for (var line : Files.readAllLines(output)) if (line.startsWith(MutantRun.CAUGHT)) last = line;
+        if (!last.isEmpty()) return last.substring(MutantRun.CAUGHT.length());
+        if (process.exitValue() != 1) throw new IllegalStateException(mutant.name() + ": see " + output);
+        return "";
+    }
+
+    /** The name of the promise in the text of a violation. */
+    private static String promise(String violation) {
+        int invariant = violation.indexOf("invariant ");
+        if (invariant >= 0) return violation.substring(invariant).split(" ", 3)[1];
+        var words = violation.split(" ", 2);
+        if (words[0].matches("[A-Z_]+:?")) return words[0].replace(":", "");
+        int values = violation.indexOf(" [");
+        return violation.substring(0, values > 0 ? values : Math.min(violation.length(), 80));
+    }
+}

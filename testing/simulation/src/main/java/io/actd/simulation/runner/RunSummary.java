@@ -1,0 +1,150 @@
+package io.actd.simulation.runner;
+
+import io.actd.simulation.Report;
+import io.actd.simulation.check.CoverageEvent;
+import io.actd.simulation.fault.Fault;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The summed results of many simulations. Thread-safe. */
+public final class RunSummary {
+    private final Map<Fault.Kind, Long> faults = new EnumMap<>(Fault.Kind.class);
+    private final Map<String, Long> deaths = new TreeMap<>();
+    private final Map<CoverageEvent, Long> moments = new EnumMap<>(CoverageEvent.class);
+    private final List<Long> quiets = new ArrayList<>();
+    private final List<Long> majorities = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
+    private long seeds;
+    private long repeated;
+    private long virtualNanos;
+    private long steps;
+    private long operations;
+    private long powerLosses;
+    private long withLosses;
+    private long lossesFoundOut;
+
+    synchronized void add(Report report) {
+        seeds++;
+        virtualNanos += report.virtualNanos();
+        if (report.ok()) quiets.add(report.quietNanos());
+        if (report.majorityNanos() > 0) majorities.add(report.majorityNanos());
+        steps += report.steps();
+        operations += report.operations();
+        powerLosses += report.powerLosses();
+        if (report.hasLosses()) withLosses++;
+        if (report.hasLosses() && !report.ok()) lossesFoundOut++;
+        report.faults().forEach((kind, times) -> faults.merge(kind, (long) times, Long::sum));
+        report.moments().forEach((moment, times) -> moments.merge(moment, times, Long::sum));
+        report.deaths().forEach((failpoint, times) -> deaths.merge(failpoint, (long) times, Long::sum));
+    }
+
+    synchronized void repeated() {
+        repeated++;
+    }
+
+    synchronized void failed(Failure failure) {
+        failures.add(failure);
+    }
+
+    /** The number of simulations, without second runs. */
+    public synchronized long seeds() {
+        return seeds;
+    }
+
+    /** The number of simulations whose second run gave the same trace. */
+    public synchronized long repeatedAlike() {
+        return repeated;
+    }
+
+    /** The virtual time of all simulations, without second runs. */
+    public synchronized long virtualSeconds() {
+        return virtualNanos / 1_000_000_000L;
+    }
+
+    public synchronized long operations() {
+        return operations;
+    }
+
+    /** How often a single machine lost power while its member ran, and lost data that was not durable. */
+    public synchronized long powerLosses() {
+        return powerLosses;
+    }
+
+    /** The number of simulations in which a power loss, of one machine or of all, lost data. */
+    public synchronized long withLosses() {
+        return withLosses;
+    }
+
+    /** The number of simulations in which a power loss lost data and a promise was broken. */
+    public synchronized long lossesFoundOut() {
+        return lossesFoundOut;
+    }
+
+    /** How often these kinds of faults took effect. */
+    public synchronized long faults(Fault.Kind... kinds) {
+        long sum = 0;
+        for (var kind : kinds) sum += faults.getOrDefault(kind, 0L);
+        return sum;
+    }
+
+    /** How often each kind of fault took effect, without kinds that never did. */
+    public synchronized Map<Fault.Kind, Long> faultsByKind() {
+        return new EnumMap<>(faults);
+    }
+
+    /** How often a process died at each failpoint, without failpoints at which none did. */
+    public synchronized Map<String, Long> deaths() {
+        return new TreeMap<>(deaths);
+    }
+
+    /** How often this kind of event occurred. */
+    public synchronized long times(CoverageEvent moment) {
+        return moments.getOrDefault(moment, 0L);
+    }
+
+    /** How often any fault took effect. */
+    public synchronized long allFaults() {
+        return faults.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public synchronized List<Failure> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** One line with the virtual time until all members had recovered. */
+    public synchronized String settling() {
+        return "all was quiet after %s; of %d majorities that were left alone, after calls had failed, all calls were answered after %s"
+                .formatted(spread(quiets), majorities.size(), spread(majorities));
+    }
+
+    private static String spread(List<Long> nanos) {
+        if (nanos.isEmpty()) return "-";
+        var sorted = nanos.stream().sorted().toList();
+        return "%.1f s (median), %.1f s (99 of 100), %.1f s (longest)"
+                .formatted(part(sorted, 0.5), part(sorted, 0.99), part(sorted, 1));
+    }
+
+    /** A percentile of sorted values, in seconds; {@code part} is 0.99 for the 99th. */
+    private static double part(List<Long> sorted, double part) {
+        return sorted.get((int) Math.ceil(part * sorted.size()) - 1) / 1e9;
+    }
+
+    /** One line with all sums, and the speed if the runs took {@code realSeconds}. */
+    public synchronized String summary(double realSeconds) {
+        return "%d seeds (%d of them twice), %d operations, %d faults, %d power losses, %d steps, %.2f virtual days in %.1f s: %.0f x real time; %s"
+                .formatted(
+                        seeds,
+                        repeated,
+                        operations,
+                        allFaults(),
+                        powerLosses,
+                        steps,
+                        virtualSeconds() / 86_400.0,
+                        realSeconds,
+                        virtualNanos / 1e9 / realSeconds,
+                        failures.isEmpty() ? "none failed" : failures.size() + " FAILED");
+    }
+}

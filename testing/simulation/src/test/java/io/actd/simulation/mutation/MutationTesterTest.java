@@ -1,0 +1,53 @@
+package io.actd.simulation.mutation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that all mutants still fit the sources. {@code testing/soak} also simulates one of them, {@code testing/mutation-test} all. */
+class MutationTesterTest {
+    private static final Path ROOT =
+            Path.of("").toAbsolutePath().resolveSibling(".").normalize();
+
+    @TempDir
+    Path scratch;
+
+    static List<Mutant> mutants() {
+        return Mutant.all(ROOT.resolve(MutationTester.MUTANTS));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void mutant_stillFits(Mutant mutant) throws IOException {
+        assertFalse(mutant.scenario().isEmpty(), mutant.name());
+        assertFalse(mutant.what().isEmpty(), mutant.name());
+        for (var changed : mutant.applyTo(ROOT).entrySet())
+            assertNotEquals(Files.readString(ROOT.resolve(changed.getKey())), changed.getValue(), mutant.name());
+    }
+
+    /** Tests that the simulation can find a bug at all. */
+    @Tag("soak")
+    @Test
+    void quickMutant_isCaught() {
+        var name = "raft-two-votes-a-term";
+        assertTrue(show(name, 20).caught(), "testing/mutation-test --seeds 20 " + name);
+    }
+
+    private MutationTester.Finding show(String name, long seeds) {
+        var mutant = mutants().stream().filter(one -> one.name().equals(name)).toList();
+        assertEquals(1, mutant.size(), name);
+        return new MutationTester(ROOT, scratch, Duration.ofMinutes(2)).show(mutant.getFirst(), seeds);
+    }
+}

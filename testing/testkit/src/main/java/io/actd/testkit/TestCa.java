@@ -1,0 +1,148 @@
+package io.actd.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+
+/** A certificate authority of a test: writes {@code NAME.crt} and {@code NAME.key} into a directory, and {@code ca.crt}. */
+public final class TestCa {
+    private static final String SIGNATURE = "SHA256withECDSA";
+
+    private final Path directory;
+    private final X500Name name;
+    private final KeyPair keys;
+    private long serial = 1;
+
+    /**
+     * Makes the authority and writes its certificate.
+     *
+     * @param certificate name of that file, e.g. {@code ca.crt}
+     */
+    public TestCa(Path directory, String certificate) {
+        this.directory = directory;
+        this.name = new X500Name("CN=" + certificate);
+        this.keys = keys("EC", 256);
+        var valid = Duration.ofDays(1);
+        write(certificate, certificate(name, keys, valid, List.of(), true));
+    }
+
+    /** An EC certificate for that common name and those hosts, valid for a day. */
+    public void issue(String file, String commonName, String... hosts) {
+        issue(file, commonName, Duration.ofDays(1), keys("EC", 256), true, hosts);
+    }
+
+    /**
+     * @param valid from an hour ago on; negative: it has expired
+     * @param pkcs8 how the private key is written; else in the old form of its algorithm, SEC1 or PKCS#1
+     * @param hosts DNS names and IP addresses of the certificate
+     */
+    public void issue(String file, String commonName, Duration valid, KeyPair pair, boolean pkcs8, String... hosts) {
+        write(file + ".crt", certificate(new X500Name("CN=" + commonName), pair, valid, List.of(hosts), false));
+        try {
+            write(file + ".key", pkcs8 ? new JcaPKCS8Generator(pair.getPrivate(), null) : oldForm(pair.getPrivate()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As {@code openssl} writes it: SEC1 names the curve within the key, Java's own encoding does not. */
+    private static Object oldForm(PrivateKey key) throws IOException {
+        if (!(key instanceof ECPrivateKey ec)) return key;
+        var curve = PrivateKeyInfo.getInstance(key.getEncoded())
+                .getPrivateKeyAlgorithm()
+                .getParameters();
+        int bits = ec.getParams().getOrder().bitLength();
+        var sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(bits, ec.getS(), curve);
+        return new PemObject("EC PRIVATE KEY", sec1.getEncoded());
+    }
+
+    /** Writes a DER list of revoked certificates with that serial number; the first certificate issued has 2. */
+    public void revoke(String file, long revoked) {
+        try {
+            var builder =
+                    new JcaX509v2CRLBuilder(new javax.security.auth.x500.X500Principal(name.getEncoded()), new Date());
+            builder.addCRLEntry(BigInteger.valueOf(revoked), new Date(), 0);
+            Files.write(directory.resolve(file), builder.build(signer()).getEncoded());
+        } catch (IOException | OperatorCreationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** @param algorithm RSA, EC or Ed25519 (without a size) */
+    public static KeyPair keys(String algorithm, int bits) {
+        try {
+            var generator = KeyPairGenerator.getInstance(algorithm);
+            if (bits > 0) generator.initialize(bits);
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private org.bouncycastle.operator.ContentSigner signer() throws OperatorCreationException {
+        return new JcaContentSignerBuilder(SIGNATURE).build(keys.getPrivate());
+    }
+
+    private X509CertificateHolder certificate(
+            X500Name subject, KeyPair pair, Duration valid, List<String> hosts, boolean authority) {
+        var now = Instant.now();
+        var builder = new JcaX509v3CertificateBuilder(
+                name,
+                BigInteger.valueOf(serial++),
+                Date.from(now.minus(Duration.ofHours(1))),
+                Date.from(now.plus(valid)),
+                subject,
+                pair.getPublic());
+        try {
+            if (authority) builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+            if (!hosts.isEmpty()) {
+                var names = hosts.stream().map(TestCa::name).toArray(GeneralName[]::new);
+                builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+            }
+            return builder.build(signer());
+        } catch (IOException | OperatorCreationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static GeneralName name(String host) {
+        boolean address = host.contains(":") || host.matches("[0-9.]+");
+        return new GeneralName(address ? GeneralName.iPAddress : GeneralName.dNSName, host);
+    }
+
+    /** Writes an object as PEM. */
+    public void write(String file, Object content) {
+        try (Writer out = Files.newBufferedWriter(directory.resolve(file));
+                var pem = new JcaPEMWriter(out)) {
+            pem.writeObject(content);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.actd.testkit.check;
+
+import io.actd.protocol.api.PutResponse;
+import io.actd.protocol.api.TxnResponse;
+import java.util.Collection;
+import java.util.TreeMap;
+
+/**
+ * The time of each leader's term, from the headers of acknowledged writes: so clients see changes of leader.
+ *
+ * <p>The deadline of a lease follows from them. A leader must end an expired lease in time, and a new leader gives each lease its
+ * full life again, plus an election timeout (spec L-5, L-6).
+ */
+public final class LeaderTerms {
+    /** @param firstSeenNanos end of the first call that was answered in this term */
+    private record Reign(long firstSeenNanos, long lastSignNanos) {
+        Reign with(Operation write) {
+            return new Reign(Math.min(firstSeenNanos, write.returnNanos()), Math.max(lastSignNanos, write.callNanos()));
+        }
+    }
+
+    /** From the first time at which a lease certainly existed, to the first time at which it was known to have ended. */
+    record Life(long fromNanos, long toNanos) {}
+
+    private final TreeMap<Long, Reign> reigns = new TreeMap<>(); // by term
+
+    /** Reads the terms from these calls. */
+    public LeaderTerms(Collection<Operation> operations) {
+        for (Operation operation : operations) {
+            long term = term(operation);
+            if (term > 0) {
+                Reign known = reigns.getOrDefault(term, new Reign(Long.MAX_VALUE, Long.MIN_VALUE));
+                reigns.put(term, known.with(operation));
+            }
+        }
+    }
+
+    /** The number of leader changes during one of these lives: it existed under the old leader, and ended under a later one. */
+    int changesWithin(Collection<Life> lives) {
+        int within = 0;
+        long lastSign = Long.MIN_VALUE;
+        for (Reign reign : reigns.values()) {
+            long before = lastSign;
+            if (lives.stream().anyMatch(life -> life.fromNanos() <= before && life.toNanos() >= reign.firstSeenNanos()))
+                within++;
+            lastSign = Math.max(lastSign, reign.lastSignNanos());
+        }
+        return within;
+    }
+
+    /** The first time after {@code nanos} at which a new leader was seen; {@link Long#MAX_VALUE} if there was none. */
+    public long firstSeenAfter(long nanos) {
+        return reigns.values().stream()
+                .mapToLong(Reign::firstSeenNanos)
+                .filter(seen -> seen > nanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static long term(Operation operation) {
+        boolean mayBeOld = operation.isSerializable();
+        if (!mayBeOld && operation.outcome() instanceof Operation.Answered answer) {
+            return switch (answer.response()) {
+                case PutResponse put -> put.getHeader().getRaftTerm();
+                case TxnResponse txn -> txn.getHeader().getRaftTerm();
+                default -> 0;
+            };
+        }
+        return 0;
+    }
+
+    /**
+     * The time by which a lease must have ended if it is no longer renewed.
+     *
+     * @param dueNanos the end of its last renewal
+     * @param extensionNanos life that a new leader gives it from its promotion on; a renewal right after that does not shorten it
+     * @param graceNanos time that a leader may take to end an expired lease
+     */
+    long deadline(long dueNanos, long extensionNanos, long graceNanos) {
+        long due = dueNanos;
+        long lastSign = Long.MIN_VALUE; // of the leader before
+        for (Reign reign : reigns.values()) {
+            boolean endedByTheOneBefore = lastSign >= due + graceNanos;
+            if (!endedByTheOneBefore) {
+                due = Math.max(due, reign.firstSeenNanos() + extensionNanos);
+            }
+            lastSign = Math.max(lastSign, reign.lastSignNanos());
+        }
+        return due + graceNanos;
+    }
+}

@@ -1,0 +1,82 @@
+package io.actd.testkit.check;
+
+import com.google.protobuf.Message;
+import io.actd.protocol.EtcdError;
+import io.actd.protocol.api.CompactionRequest;
+import io.actd.protocol.api.RangeRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.check.History.Rule;
+import io.actd.testkit.check.History.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Verifies requests that were refused because of their revision (spec RG-4, TX-8, C-1). A revision refused as future must not
+ * have been complete when the call began. For a revision refused as compacted, a client must have requested a compaction before
+ * the answer.
+ */
+final class RevisionErrorChecker {
+    private final RevisionTimeline completed;
+    private final RevisionTimeline compactions;
+    private final List<Violation> violations = new ArrayList<>();
+
+    private RevisionErrorChecker(RevisionTimeline completed, RevisionTimeline compactions) {
+        this.completed = completed;
+        this.compactions = compactions;
+    }
+
+    static List<Violation> check(History history, RevisionTimeline completed, RevisionTimeline compactions) {
+        RevisionErrorChecker checker = new RevisionErrorChecker(completed, compactions);
+        for (Operation operation : history.operations()) {
+            if (operation.outcome() instanceof Operation.Refused refused) checker.refused(operation, refused.why());
+        }
+        return checker.violations;
+    }
+
+    private void refused(Operation operation, String why) {
+        if (why.equals(EtcdError.FUTURE_REVISION.text())) future(operation);
+        else if (why.equals(EtcdError.COMPACTED.text())) compacted(operation);
+    }
+
+    /** Checks a refusal as future; not for serializable reads, because a member's own state may be old. */
+    private void future(Operation operation) {
+        if (operation.isSerializable()) return;
+        long newest = revisions(operation.request()).max().orElse(0);
+        long complete = Math.max(1, completed.before(operation.callNanos())); // the empty store is at 1
+        if (newest <= complete) report(Rule.NOT_STALE, "called the future behind " + complete + ": " + operation);
+    }
+
+    /** Checks a refusal as compacted. A range is refused below the compacted revision, a compaction also at this revision. */
+    private void compacted(Operation operation) {
+        long called = compactions.before(operation.returnNanos());
+        long readable = operation.request() instanceof CompactionRequest ? called + 1 : called;
+        long oldest = revisions(operation.request()).min().orElse(Long.MAX_VALUE);
+        if (oldest >= readable)
+            report(Rule.TRUE_COMPACTION, "asked for was no compaction beyond " + called + ": " + operation);
+    }
+
+    /** The revisions that a request names, in both branches of a txn. */
+    private static LongStream revisions(Message request) {
+        return switch (request) {
+            case RangeRequest range -> LongStream.of(range.getRevision()).filter(revision -> revision > 0);
+            case CompactionRequest compaction -> LongStream.of(compaction.getRevision());
+            case TxnRequest txn ->
+                Stream.of(txn.getSuccessList(), txn.getFailureList())
+                        .flatMap(List::stream)
+                        .flatMapToLong(RevisionErrorChecker::revisionsOf);
+            default -> LongStream.empty();
+        };
+    }
+
+    private static LongStream revisionsOf(RequestOp op) {
+        if (op.hasRequestRange()) return revisions(op.getRequestRange());
+        return op.hasRequestTxn() ? revisions(op.getRequestTxn()) : LongStream.empty();
+    }
+
+    private void report(Rule rule, String evidence) {
+        violations.add(new Violation(rule, evidence));
+    }
+}

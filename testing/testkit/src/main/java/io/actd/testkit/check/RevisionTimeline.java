@@ -1,0 +1,66 @@
+package io.actd.testkit.check;
+
+import io.actd.protocol.api.CompactionRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds, in logarithmic time, the highest revision that was reached before a given time. */
+final class RevisionTimeline {
+    /** From that time on, at least this revision is reached. */
+    private record Reached(long nanos, long revision) {}
+
+    private final long[] times;
+    private final long[] largestRevision; // of all revisions reached at or before times[i]
+
+    private RevisionTimeline(List<Reached> reached) {
+        List<Reached> byTime = reached.stream()
+                .sorted(Comparator.comparingLong(Reached::nanos))
+                .toList();
+        times = new long[byTime.size()];
+        largestRevision = new long[byTime.size()];
+        long largest = 0;
+        for (int i = 0; i < times.length; i++) {
+            largest = Math.max(largest, byTime.get(i).revision());
+            times[i] = byTime.get(i).nanos();
+            largestRevision[i] = largest;
+        }
+    }
+
+    /** The complete revisions: those that an answer or a watch has shown. */
+    static RevisionTimeline completed(History history) {
+        List<Reached> reached = new ArrayList<>();
+        for (Operation operation : history.operations()) {
+            if (operation.outcome() instanceof Operation.Answered answer)
+                reached.add(new Reached(operation.returnNanos(), Operation.revision(answer.response())));
+        }
+        for (History.Watch watch : history.watches()) {
+            for (History.Answer answer : watch.answers()) {
+                reached.add(new Reached(answer.nanos(), answer.shownRevision()));
+            }
+        }
+        return new RevisionTimeline(reached);
+    }
+
+    /** The revisions of requested compactions, without refused requests. */
+    static RevisionTimeline compactionsCalled(History history) {
+        List<Reached> reached = new ArrayList<>();
+        for (Operation operation : history.operations()) {
+            boolean refused = operation.outcome() instanceof Operation.Refused;
+            if (!refused && operation.request() instanceof CompactionRequest compaction)
+                reached.add(new Reached(operation.callNanos(), compaction.getRevision()));
+        }
+        return new RevisionTimeline(reached);
+    }
+
+    /** The largest revision that was reached before this time; 0 if none was. */
+    long before(long nanos) {
+        int at = Arrays.binarySearch(times, nanos);
+        int firstNotBefore = at < 0 ? -at - 1 : at;
+        while (firstNotBefore > 0 && times[firstNotBefore - 1] == nanos) {
+            firstNotBefore--;
+        }
+        return firstNotBefore == 0 ? 0 : largestRevision[firstNotBefore - 1];
+    }
+}

@@ -1,0 +1,198 @@
+package io.actd.testkit.check;
+
+import io.actd.protocol.api.DeleteRangeRequest;
+import io.actd.protocol.api.PutRequest;
+import io.actd.protocol.api.RequestOp;
+import io.actd.protocol.api.TxnRequest;
+import io.actd.protocol.mvcc.Event;
+import io.actd.protocol.mvcc.KeyValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Cuts a long history into windows and searches each with {@link LinearizabilityChecker} on {@link KeyValueModel}. This is a second check
+ * that shares neither the order of revisions nor the model of answers with {@link RevisionOrderChecker}.
+ *
+ * <p>{@link #check} cuts where no call is under way. {@link #sample} is for histories in which some call is always under
+ * way: it cuts after a revision, so that calls answered with a later revision are in a later window. Within a window
+ * revisions only decide which call the search tries first.
+ *
+ * <p>A window begins with the pairs as of the newest revision answered before it. A later revision in the log counts as a
+ * write that may happen at any time or not at all, unless an answered call that the model knows made it. The log must have
+ * no gaps; {@link RevisionOrderChecker} checks that.
+ */
+public final class WindowedLinearizabilityChecker {
+    private static final int MAX_CASES = 200_000;
+
+    private final int leastOperations;
+    private final MvccModel model = new MvccModel();
+    private final List<Operation> byCall;
+    private final List<String> failures = new ArrayList<>();
+    private int windows;
+    private int operations;
+
+    /**
+     * The result of the search.
+     *
+     * @param windows number of windows searched
+     * @param operations number of calls in them
+     * @param failures the windows for which the search found no order or gave up
+     */
+    public record Result(int windows, int operations, List<String> failures) {
+        public Result {
+            failures = List.copyOf(failures);
+        }
+    }
+
+    /** A call and its place in the order of revisions, which the search uses as its first guess. */
+    private record Placed(long revision, boolean changes, Operation operation) {
+        static final Comparator<Placed> GUESS =
+                Comparator.comparingLong(Placed::revision).thenComparing(Placed::changes, Comparator.reverseOrder());
+    }
+
+    private WindowedLinearizabilityChecker(History history, int leastOperations) {
+        this.leastOperations = leastOperations;
+        byCall = history.operations().stream()
+                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .sorted(Comparator.comparingLong(Operation::callNanos))
+                .toList();
+        List<Event> revision = new ArrayList<>();
+        for (Event event : history.log()) {
+            if (event.getKv().getModRevision() > model.revision() + 1) {
+                model.append(revision);
+                revision.clear();
+            }
+            revision.add(event);
+        }
+        if (!revision.isEmpty()) model.append(revision);
+    }
+
+    /** @param leastOperations least number of calls in a window; the last window may have fewer */
+    public static Result check(History history, int leastOperations) {
+        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, leastOperations);
+        search.run();
+        return new Result(search.windows, search.operations, search.failures);
+    }
+
+    /**
+     * Searches windows that end after a revision, at even distances all over the history.
+     *
+     * @param windows greatest number of windows to search
+     */
+    public static Result sample(History history, int leastOperations, int windows) {
+        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, leastOperations);
+        search.runSome(windows);
+        return new Result(search.windows, search.operations, search.failures);
+    }
+
+    private void runSome(int most) {
+        List<List<Operation>> all = behindRevisions();
+        checkCuts(all);
+        int every = Math.max(1, (all.size() + most - 1) / most);
+        for (int i = 0; i < all.size(); i += every) {
+            search(all.get(i), i == 0 ? 1 : revision(all.get(i - 1).getLast()));
+        }
+    }
+
+    /** Checks that windows follow each other in time: no call returned before a call of an earlier window began. */
+    private void checkCuts(List<List<Operation>> all) {
+        long latestCall = Long.MIN_VALUE;
+        for (List<Operation> window : all) {
+            for (Operation operation : window) {
+                if (operation.returnNanos() < latestCall) failures.add("answered before what it follows: " + operation);
+            }
+            for (Operation operation : window) latestCall = Math.max(latestCall, operation.callNanos());
+        }
+    }
+
+    private List<List<Operation>> behindRevisions() {
+        List<List<Operation>> all = new ArrayList<>();
+        List<Operation> window = new ArrayList<>();
+        for (Operation operation : byRevision()) {
+            if (window.size() >= leastOperations && revision(operation) > revision(window.getLast())) {
+                all.add(window);
+                window = new ArrayList<>();
+            }
+            window.add(operation);
+        }
+        if (!window.isEmpty()) all.add(window);
+        return all;
+    }
+
+    private List<Operation> byRevision() {
+        return byCall.stream()
+                .filter(operation -> KeyValueModel.knows(operation.request()))
+                .sorted(Comparator.comparingLong(WindowedLinearizabilityChecker::revision))
+                .toList();
+    }
+
+    private void run() {
+        List<Operation> window = new ArrayList<>();
+        long begin = 1; // revision
+        long lastReturn = Long.MIN_VALUE;
+        for (Operation operation : byCall) {
+            if (operation.callNanos() > lastReturn && window.size() >= leastOperations) {
+                begin = search(window, begin);
+                window.clear();
+            }
+            window.add(operation);
+            lastReturn = Math.max(lastReturn, operation.returnNanos());
+        }
+        if (!window.isEmpty()) search(window, begin);
+    }
+
+    /** Returns the newest revision answered up to the end of the window. */
+    private long search(List<Operation> window, long begin) {
+        long end = window.stream()
+                .mapToLong(WindowedLinearizabilityChecker::revision)
+                .reduce(begin, Math::max);
+        List<Placed> placed = new ArrayList<>();
+        Set<Long> owned = new HashSet<>();
+        for (Operation operation : window) {
+            if (!KeyValueModel.knows(operation.request())) continue;
+            boolean changed = operation.outcome() instanceof Operation.Answered answer
+                    && Operation.saysChanged(answer.response());
+            placed.add(new Placed(revision(operation), changed, operation));
+            if (changed) owned.add(revision(operation));
+        }
+        operations += placed.size();
+        windows++;
+        for (long revision = begin + 1; revision <= Math.min(end, model.revision()); revision++) {
+            if (!owned.contains(revision)) {
+                placed.add(new Placed(revision, true, someWrite(model.events(revision))));
+            }
+        }
+        List<Operation> known =
+                placed.stream().sorted(Placed.GUESS).map(Placed::operation).toList();
+        var start = new KeyValueModel(model.pairs(KeyRange.ZERO, KeyRange.ZERO, begin));
+        var verdict = new LinearizabilityChecker<>(start, MAX_CASES).check(known);
+        if (verdict != LinearizabilityChecker.Verdict.LINEARIZABLE)
+            failures.add(verdict + " behind revision " + begin + ": " + known);
+        return end;
+    }
+
+    private static long revision(Operation operation) {
+        return operation.outcome() instanceof Operation.Answered answer ? Operation.revision(answer.response()) : 0;
+    }
+
+    /** A write of an unknown client, of which only the changes are known. */
+    private static Operation someWrite(List<Event> events) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (Event event : events) {
+            KeyValue pair = event.getKv();
+            var op = RequestOp.newBuilder();
+            if (event.getType() == Event.EventType.DELETE)
+                op.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(pair.getKey()));
+            else
+                op.setRequestPut(PutRequest.newBuilder()
+                        .setKey(pair.getKey())
+                        .setValue(pair.getValue())
+                        .setLease(pair.getLease()));
+            txn.addSuccess(op);
+        }
+        return Operation.unknown(-1, txn.build(), Long.MIN_VALUE);
+    }
+}
