@@ -107,7 +107,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
           # The heap may take half of the limit, and keys and leases 30 % of the heap: 300 MiB, or about 4 million keys of 60 bytes.
-          # With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/deploy.md).
+          # With values of 500 bytes, these also fill the default quota of 2 GiB. Raise both together (docs/operations/deploy.md).
           resources:
             requests: {cpu: 500m, memory: 2Gi, ephemeral-storage: 100Mi}
             limits: {cpu: "2", memory: 2Gi, ephemeral-storage: 1Gi}

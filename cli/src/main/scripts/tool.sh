@@ -13,7 +13,7 @@ run() {
         command -v mvn >/dev/null || { echo "$tool: not built yet, and no mvn on PATH to build it" >&2; exit 1; }
         echo "$tool: building, on first use only" >&2
         log=$(mktemp)
-        if ! (cd "$home" && mvn -B -q -Dfast -DskipTests -pl ctl -am package) >"$log" 2>&1; then
+        if ! (cd "$home" && mvn -B -q -Dfast -DskipTests -pl cli -am package) >"$log" 2>&1; then
             cat "$log" >&2
             rm -f "$log"
             exit 1

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk returns wrong data although no file looks damaged (docs/lost-disks.md). */
+/** A disk returns wrong data although no file looks damaged (docs/operations/lost-disks.md). */
 @Tag("soak")
 class CorruptStoreIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A disk is lost, damaged, copied or put back to an earlier state, and the member is started again with its unchanged
- * command line (docs/lost-disks.md). etcd loses acknowledged writes in the first two tests.
+ * command line (docs/operations/lost-disks.md). etcd loses acknowledged writes in the first two tests.
  */
 class LostDiskIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("ready.seconds", 60));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Every step of {@code docs/moving.md}, with the etcd version whose API actd serves. */
+/** Every step of {@code docs/operations/migration.md}, with the etcd version whose API actd serves. */
 class MigrationIT {
     private static final int KEYS = 100_000;
     private static final int KEYS_PER_TXN = 100;

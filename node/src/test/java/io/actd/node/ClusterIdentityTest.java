@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Member 0 bootstraps a cluster alone, which then grows. No start may give that cluster a second history (docs/lost-disks.md). */
+/** Member 0 bootstraps a cluster alone, which then grows. No start may give that cluster a second history (docs/operations/lost-disks.md). */
 class ClusterIdentityTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

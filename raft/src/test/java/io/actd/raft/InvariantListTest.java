@@ -25,7 +25,7 @@ class InvariantListTest {
                 checked.addAll(names(CHECK, Files.readString(file)));
             }
         }
-        assertEquals(checked, names(ROW, Files.readString(Path.of("../docs/invariants.md"))));
+        assertEquals(checked, names(ROW, Files.readString(Path.of("../docs/design/invariants.md"))));
     }
 
     private static Set<String> names(Pattern pattern, String text) {

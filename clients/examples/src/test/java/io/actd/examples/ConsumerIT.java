@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ActdTest
 class ConsumerIT {
-    private static final List<String> JAVA_PAGES = List.of("README.md", "docs/java.md");
-    private static final List<String> PEKKO_PAGES = List.of("docs/pekko.md");
+    private static final List<String> JAVA_PAGES = List.of("README.md", "docs/reference/java-client.md");
+    private static final List<String> PEKKO_PAGES = List.of("docs/reference/pekko.md");
     private static final String MAIN = "/src/main/java/Main.java";
 
     private static MavenProjects projects;

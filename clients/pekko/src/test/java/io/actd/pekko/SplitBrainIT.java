@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class SplitBrainIT {
     private static final int ROUNDS = Blow.values().length * Integer.getInteger("stories.scale", 1);
     private static final long SEED = Long.getLong("stories.seed", 1);
-    /** The limit that docs/pekko.md states: stable-after plus session-timeout plus 5 s. */
+    /** The limit that docs/reference/pekko.md states: stable-after plus session-timeout plus 5 s. */
     private static final Duration BACK = Duration.ofSeconds(3 + 5 + 5);
     /** A busy machine notices later that a node is gone. */
     private static final Duration GRACE = Duration.ofSeconds(10);

@@ -18,7 +18,7 @@ class DiskLostIT {
     @RegisterExtension
     final FaultCluster cluster = new FaultCluster();
 
-    // docs/lost-disks.md
+    // docs/operations/lost-disks.md
     @Test
     void lostUnderLoad_memberIsStartedAgain_andVotesWithoutAnOperator() {
         Load load = cluster.start(3).load().probe();

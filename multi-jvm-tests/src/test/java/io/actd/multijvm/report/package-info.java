@@ -1,4 +1,4 @@
-/** The counts that tests collect for {@code docs/proof.md}. */
+/** The counts that tests collect for {@code docs/design/test-results.md}. */
 @NullMarked
 package io.actd.multijvm.report;
 

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every statement about etcd's behaviour that code, tests and documents cite stands in {@code docs/spec}. */
+/** Every statement about etcd's behaviour that code, tests and documents cite stands in {@code docs/design/spec}. */
 class CitedStatementsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path SPEC = ROOT.resolve("docs").resolve("spec");

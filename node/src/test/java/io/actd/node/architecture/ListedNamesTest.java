@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Documents that list code things list exactly those: {@code docs/invariants.md}, {@code docs/failpoints.md}, {@code deploy/monitoring}. */
+/** Documents that list code things list exactly those: {@code docs/design/invariants.md}, {@code docs/design/failpoints.md}, {@code deploy/monitoring}. */
 class ListedNamesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern IN_TABLE = Pattern.compile("(?m)^\\| `([a-z0-9-]+)` \\|");

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/paper.md} names a test that is there for each sentence of the Raft paper, or says why there is none. */
+/** {@code docs/design/raft-paper.md} names a test that is there for each sentence of the Raft paper, or says why there is none. */
 class PaperSentencesTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path RULES = ROOT.resolve("raft").resolve("src").resolve("test");

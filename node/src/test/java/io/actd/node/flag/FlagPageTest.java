@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/flags.md} says what the server's own table says. With {@code -Dactd.write} it is written anew. */
+/** {@code docs/reference/flags.md} says what the server's own table says. With {@code -Dactd.write} it is written anew. */
 class FlagPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "flags.md");
+    private static final Path PAGE = Path.of("..", "docs/reference/flags.md");
 
     @Test
     void page_isTheTable() throws Exception {

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Named places in the code at which a test can stop, fail or delay a member. One instance a member; free while none is armed.
  *
- * <p>{@code docs/failpoints.md} lists the names.
+ * <p>{@code docs/design/failpoints.md} lists the names.
  */
 public final class Failpoints {
     /** The action of an armed place, such as halting the process, throwing or waiting. */

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/** Arms the failpoints of a member's process that has this module on its class path (docs/failpoints.md). */
+/** Arms the failpoints of a member's process that has this module on its class path (docs/design/failpoints.md). */
 public final class FailpointSchedule implements Failpoints.Schedule {
     /** Thrown by a place armed with {@code throw}. */
     public static final class Reached extends RuntimeException {

@@ -12,7 +12,7 @@ class WalFailpointsTest {
     @Test
     void documentation_listsEachOnce() throws IOException {
         var rows = Pattern.compile("^\\| `(wal-[a-z-]+)` \\|", Pattern.MULTILINE)
-                .matcher(Files.readString(Path.of("../docs/failpoints.md")));
+                .matcher(Files.readString(Path.of("../docs/design/failpoints.md")));
         assertEquals(WalFailpoints.ALL, rows.results().map(row -> row.group(1)).toList());
     }
 }

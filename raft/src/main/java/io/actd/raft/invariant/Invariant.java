@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * A named condition that must always hold. It is checked in production too: a stopped member is better than a lying
  * one.
  *
- * <p>Every name used here is listed in {@code docs/invariants.md}; a test compares the two.
+ * <p>Every name used here is listed in {@code docs/design/invariants.md}; a test compares the two.
  */
 public final class Invariant {
     private static volatile Consumer<Broken> lastWords = broken -> {};

@@ -55,7 +55,8 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "runs one scenario of docs/track-record.md (D1, R1, W1...) instead of a mix of all faults")
+            description =
+                    "runs one scenario of docs/design/track-record.md (D1, R1, W1...) instead of a mix of all faults")
     private @Nullable Scenario scenario;
 
     @Option(names = "--scenarios", description = "runs all scenarios with a few seeds, and prints what occurred")

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Carries out the planned faults, and ends them when their time is over or when everything heals. */
 public final class Nemesis {
     /**
-     * The failpoints at which a process can die, from the table in {@code docs/failpoints.md}. Only {@code wal-in-sync} is
+     * The failpoints at which a process can die, from the table in {@code docs/design/failpoints.md}. Only {@code wal-in-sync} is
      * missing: a death there is the same as one at {@code wal-after-write-before-sync}. It exists for slow syncs, which are
      * {@link Fault.Kind#SLOW_DISK} here.
      */

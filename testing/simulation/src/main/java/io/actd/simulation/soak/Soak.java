@@ -22,10 +22,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs new seeds for a given time, and adds the counts to {@code docs/proof.md}; see {@code testing/soak --help}. */
+/** Runs new seeds for a given time, and adds the counts to {@code docs/design/test-results.md}; see {@code testing/soak --help}. */
 @Command(name = "testing/soak", mixinStandardHelpOptions = true, sortOptions = false, description = """
         The first half of the time it runs simulations of new seeds on T threads (all cores) and checks all that was \
-        seen; every ten minutes and at the end it adds what was counted to docs/proof.md. The other half it plays the \
+        seen; every ten minutes and at the end it adds what was counted to docs/design/test-results.md. The other half it plays the \
         stories of real processes, a round of at most ten minutes after another, each with a seed of its own and its \
         stories once, twice or three times as long as in ./check, and adds what each round counted. A round that would \
         not be over in time is not begun. --simulation and --real-processes spend all the time on one of the two.

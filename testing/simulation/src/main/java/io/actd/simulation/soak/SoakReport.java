@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Updates {@code docs/proof.md}, which counts all test runs and faults: each run adds its numbers to the table. */
+/** Updates {@code docs/design/test-results.md}, which counts all test runs and faults: each run adds its numbers to the table. */
 final class SoakReport {
     /** The kind of a run, which has its own column in the table. */
     enum Environment {

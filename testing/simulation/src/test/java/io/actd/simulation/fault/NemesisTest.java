@@ -42,7 +42,7 @@ class NemesisTest {
     @Test
     void failpoints_areThoseOfTheDocumentation_exceptTheOneForSlowDisks() throws IOException {
         var names = Pattern.compile("^\\| `([a-z-]+)` \\|", Pattern.MULTILINE)
-                .matcher(Files.readString(Path.of("../../docs/failpoints.md")))
+                .matcher(Files.readString(Path.of("../../docs/design/failpoints.md")))
                 .results()
                 .map(row -> row.group(1))
                 .filter(name -> !name.equals("wal-in-sync"));

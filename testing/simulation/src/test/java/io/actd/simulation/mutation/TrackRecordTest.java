@@ -27,7 +27,7 @@ class TrackRecordTest {
         Map<String, List<Path>> sources = testSources();
         List<String> missing = new ArrayList<>();
         int named = 0;
-        var names = TEST.matcher(Files.readString(ROOT.resolve("docs/track-record.md")));
+        var names = TEST.matcher(Files.readString(ROOT.resolve("docs/design/track-record.md")));
         while (names.find()) {
             named++;
             boolean found = false;

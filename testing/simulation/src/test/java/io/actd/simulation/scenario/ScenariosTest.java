@@ -51,7 +51,7 @@ class ScenariosTest {
 
     @Test
     void trackRecord_saysOfEachStoryItHas_thatItIsPlayedOrWhyNot() throws IOException {
-        var record = Files.readString(Path.of("../../docs/track-record.md"));
+        var record = Files.readString(Path.of("../../docs/design/track-record.md"));
         var stories = record.substring(record.indexOf("| scenario | shown by |"), record.indexOf("## The museum"));
         var played = Scenarios.names().stream()
                 .filter(name -> name.matches("[A-Z]\\d+"))

@@ -29,7 +29,7 @@ class RealProcessesTest {
         module = project.resolve("multi-jvm-tests");
         Files.createDirectories(project.resolve("docs"));
         Files.createDirectories(module.resolve("target"));
-        Files.writeString(project.resolve("docs/proof.md"), "| runs | 1 | 1 |\n");
+        Files.writeString(project.resolve("docs/design/test-results.md"), "| runs | 1 | 1 |\n");
         Files.writeString(module.resolve("target/counts"), "runs\t100\n");
         processes = new RealProcesses(project);
     }
@@ -41,7 +41,7 @@ class RealProcessesTest {
     }
 
     private String page() throws IOException {
-        return Files.readString(project.resolve("docs/proof.md"));
+        return Files.readString(project.resolve("docs/design/test-results.md"));
     }
 
     @Test

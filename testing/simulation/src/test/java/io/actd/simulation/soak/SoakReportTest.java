@@ -26,13 +26,13 @@ class SoakReportTest {
     Path project;
 
     private String page() throws IOException {
-        return Files.readString(project.resolve("docs/proof.md"));
+        return Files.readString(project.resolve("docs/design/test-results.md"));
     }
 
     @Test
     void run_addsItsNumbers_andNothingElseChanges() throws IOException {
         Files.createDirectories(project.resolve("docs"));
-        Files.writeString(project.resolve("docs/proof.md"), PAGE.formatted("never"));
+        Files.writeString(project.resolve("docs/design/test-results.md"), PAGE.formatted("never"));
         new SoakReport(project).add(SoakReport.Environment.REAL_PROCESSES, Map.of("runs", 2L, "paused", 1L), "seed 9");
         var last = page().lines()
                 .filter(line -> line.startsWith("Last run: "))
@@ -46,7 +46,7 @@ class SoakReportTest {
     @Test
     void pageOfTheProject_canBeAddedTo() throws IOException {
         Files.createDirectories(project.resolve("docs"));
-        Files.copy(Path.of("../../docs/proof.md"), project.resolve("docs/proof.md"));
+        Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
         var before = page();
         new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 0L), "none");
         assertEquals(before.lines().count(), page().lines().count());
