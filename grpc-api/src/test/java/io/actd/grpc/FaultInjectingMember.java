@@ -68,7 +68,7 @@ final class FaultInjectingMember implements MemberApi {
 
     @Override
     public void propose(Command command, ResponseCallback reply) {
-        if (leaderless) reply.done(Outcome.refused(EtcdError.DEADLINE_EXCEEDED));
+        if (leaderless) reply.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
         else member.propose(command, reply);
     }
 
@@ -80,11 +80,11 @@ final class FaultInjectingMember implements MemberApi {
     @Override
     public void linearizableRead(ReadTask task) {
         if (leaderless) {
-            task.refused(EtcdError.TIMEOUT);
+            task.reject(EtcdError.TIMEOUT);
             return;
         }
         if (leaderChanges.getAndSet(false)) {
-            task.refused(EtcdError.LEADER_CHANGED);
+            task.reject(EtcdError.LEADER_CHANGED);
             return;
         }
         var late = missing.getAndSet(null);

@@ -114,8 +114,9 @@ class WaitingCallersTest {
                 .setKey(TestServer.bytes("l/"))
                 .setRangeEnd(TestServer.bytes("l0"))
                 .build();
-        return ((io.actd.protocol.api.RangeResponse)
-                        ((io.actd.protocol.Outcome.Ok) server.member().state().range(all)).response())
+        return ((io.actd.protocol.api.RangeResponse) ((io.actd.protocol.Outcome.Success)
+                                server.member().state().range(all))
+                        .response())
                 .getCount();
     }
 

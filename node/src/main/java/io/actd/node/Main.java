@@ -55,7 +55,7 @@ public final class Main {
         // the log is set up.
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
         // A broken invariant ends the process on whatever thread it is found, so no stream or future can hide it.
-        Invariant.whenBroken(broken -> PROCESS.ended(NodeExit.FAILED, String.valueOf(broken.getMessage())));
+        Invariant.setViolationHandler(broken -> PROCESS.ended(NodeExit.FAILED, String.valueOf(broken.getMessage())));
         var status = run(List.of(args), System.getenv(), System.out, System.err);
         if (status != RUNNING) System.exit(status);
     }

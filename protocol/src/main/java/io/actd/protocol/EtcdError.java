@@ -118,7 +118,7 @@ public enum EtcdError {
     WATCH_INTERRUPTED(102, 14, "etcdserver: a compaction or a snapshot interrupted a large watch response");
 
     private static final Map<Integer, EtcdError> BY_NUMBER =
-            Stream.of(values()).collect(Collectors.toUnmodifiableMap(EtcdError::number, refusal -> refusal));
+            Stream.of(values()).collect(Collectors.toUnmodifiableMap(EtcdError::number, error -> error));
 
     private final int number;
     private final int code;

@@ -7,15 +7,15 @@ public final class RequestException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final EtcdError refusal;
+    private final EtcdError error;
 
-    public RequestException(EtcdError refusal) {
-        super(refusal.text(), null, false, false);
-        this.refusal = refusal;
+    public RequestException(EtcdError error) {
+        super(error.text(), null, false, false);
+        this.error = error;
     }
 
     /** The error that the client receives. */
-    public EtcdError refusal() {
-        return refusal;
+    public EtcdError error() {
+        return error;
     }
 }

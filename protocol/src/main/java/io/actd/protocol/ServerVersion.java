@@ -59,7 +59,7 @@ public record ServerVersion(int major, int minor, int level, String release) imp
     }
 
     /** As clients are told it, e.g. {@code 3.7.0}. */
-    public String ofEtcd() {
+    public String toEtcdVersion() {
         return major + "." + minor + ".0";
     }
 
@@ -69,6 +69,6 @@ public record ServerVersion(int major, int minor, int level, String release) imp
      */
     @Override
     public String toString() {
-        return level == 0 ? ofEtcd() : ofEtcd() + "+" + level + ".actd-" + release;
+        return level == 0 ? toEtcdVersion() : toEtcdVersion() + "+" + level + ".actd-" + release;
     }
 }

@@ -17,7 +17,7 @@ final class Candidate implements Role {
     private Candidate(RaftState state, boolean leadershipTransfer) {
         this.state = state;
         this.leadershipTransfer = leadershipTransfer;
-        this.electionTimeoutTicks = state.drawElectionTimeout();
+        this.electionTimeoutTicks = state.randomElectionTimeout();
     }
 
     /**
@@ -26,29 +26,29 @@ final class Candidate implements Role {
      *
      * @param leadershipTransfer the old leader asked for it (thesis §3.10)
      */
-    static Role stand(RaftState s, boolean leadershipTransfer) {
-        s.enterTerm(s.currentTerm() + 1);
-        s.voteFor(s.self());
-        var role = new Candidate(s, leadershipTransfer);
-        role.askSilent();
+    static Role startElection(RaftState state, boolean leadershipTransfer) {
+        state.enterTerm(state.currentTerm() + 1);
+        state.voteFor(state.self());
+        var role = new Candidate(state, leadershipTransfer);
+        role.requestMissingVotes();
         return role;
     }
 
-    private void askSilent() {
+    private void requestMissingVotes() {
         for (long peer : state.membership().voters()) {
-            if (peer != state.self() && !votes.has(peer)) {
+            if (peer != state.self() && !votes.hasVoted(peer)) {
                 var request = new RequestVote(
                         state.self(), peer, state.currentTerm(), state.log().last(), false, leadershipTransfer);
-                state.promise(request, state.log().lastIndex());
+                state.sendWhenDurable(request, state.log().lastIndex());
             }
         }
     }
 
-    private Role count() {
+    private Role tallyVotes() {
         return switch (votes.outcome(state.membership())) {
-            case WON -> Leader.elected(state);
+            case WON -> Leader.becomeLeader(state);
             case LOST -> follow(0);
-            case OPEN -> this;
+            case PENDING -> this;
         };
     }
 
@@ -58,26 +58,26 @@ final class Candidate implements Role {
         if (elapsedTicks >= electionTimeoutTicks) {
             return campaign(); // §5.2: a split vote; each candidate times out and starts anew
         }
-        if (state.ownVoteIsDurable()) {
-            askSilent(); // §5.1: RPCs are retried if they are not answered in a timely manner
+        if (state.isSelfVoteDurable()) {
+            requestMissingVotes(); // §5.1: RPCs are retried if they are not answered in a timely manner
         }
         return this;
     }
 
     @Override
-    public Role persisted() {
-        if (state.ownVoteIsDurable()) {
+    public Role onPersisted() {
+        if (state.isSelfVoteDurable()) {
             votes.record(state.self(), true);
         }
-        return count();
+        return tallyVotes();
     }
 
     @Override
     public Role receive(Message message) {
         return switch (message) {
-            case Message.RequestVoteReply reply -> onReply(reply);
+            case Message.RequestVoteResponse response -> onVoteResponse(response);
             case RequestVote request -> {
-                answer(request);
+                handleVoteRequest(request);
                 yield this;
             }
             // §5.2: another candidate has won this term.
@@ -85,32 +85,32 @@ final class Candidate implements Role {
             case Message.Heartbeat heartbeat -> follow(heartbeat.from()).receive(heartbeat);
             case Message.InstallSnapshot install -> follow(install.from()).receive(install);
             // For leaders and followers, or late.
-            case Message.AppendEntriesReply ignored -> this;
-            case Message.HeartbeatReply ignored -> this;
+            case Message.AppendEntriesResponse ignored -> this;
+            case Message.HeartbeatResponse ignored -> this;
             case Message.TimeoutNow ignored -> this;
             case Message.ForwardedProposal ignored -> this;
             case Message.ReadIndexRequest ignored -> this;
-            case Message.ReadIndexReply ignored -> this;
+            case Message.ReadIndexResponse ignored -> this;
         };
     }
 
-    private Role onReply(Message.RequestVoteReply reply) {
-        if (reply.preVote()) {
+    private Role onVoteResponse(Message.RequestVoteResponse response) {
+        if (response.preVote()) {
             return this; // from the pre-vote before this election
         }
-        if (!reply.granted() && !votes.has(reply.from())) {
+        if (!response.granted() && !votes.hasVoted(response.from())) {
             // Mostly a split vote: the voter that denies has voted for itself, and has got a denial from
             // this member. Neither of them need wait for a silence. The pre-votes of the next round do not
             // split, and decide between them.
-            electionTimeoutTicks = Math.min(electionTimeoutTicks, elapsedTicks + state.drawTurn());
+            electionTimeoutTicks = Math.min(electionTimeoutTicks, elapsedTicks + state.randomRetryTicks());
         }
-        votes.record(reply.from(), reply.granted());
-        return count();
+        votes.record(response.from(), response.granted());
+        return tallyVotes();
     }
 
     @Override
-    public Role membershipChanged() {
-        return state.mayCampaign() ? count() : follow(0);
+    public Role onMembershipChanged() {
+        return state.mayCampaign() ? tallyVotes() : follow(0);
     }
 
     @Override
@@ -121,12 +121,12 @@ final class Candidate implements Role {
 
     @Override
     public Role readIndex(long readId) {
-        state.tell(new ReadDropped(readId));
+        state.report(new ReadDropped(readId));
         return this;
     }
 
     @Override
-    public void leave() {}
+    public void onExit() {}
 
     @Override
     public RaftState state() {

@@ -12,42 +12,42 @@ final class DiskStallDetector {
     private long durableIndex;
 
     /** Last index of the log when the disk began to stand still. */
-    private long lastBefore;
+    private long lastIndexAtStart;
 
     /** Last index of the log after half of the patience. */
-    private long lastHalfway;
+    private long lastIndexHalfway;
 
     private int ticks;
 
     /**
-     * Called with each tick. Once {@code patience} ticks have passed it answers, and begins to count anew.
+     * Called with each tick. Once {@code timeoutTicks} ticks have passed it answers, and begins to count anew.
      *
-     * @param durableNow last index that is on this disk
+     * @param currentDurableIndex last index that is on this disk
      * @param lastIndex last index of the log
-     * @param committed the commit index
-     * @param patience number of ticks for which the disk may stand still
+     * @param commitIndex the commit index
+     * @param timeoutTicks number of ticks for which the disk may stand still
      */
-    boolean standsStill(long durableNow, long lastIndex, long committed, int patience) {
-        if (durableNow != durableIndex || durableNow == lastIndex) {
-            durableIndex = durableNow;
-            begin(lastIndex);
+    boolean isStalled(long currentDurableIndex, long lastIndex, long commitIndex, int timeoutTicks) {
+        if (currentDurableIndex != durableIndex || currentDurableIndex == lastIndex) {
+            durableIndex = currentDurableIndex;
+            reset(lastIndex);
             return false;
         }
         ticks++;
-        if (ticks <= patience / 2) {
-            lastHalfway = lastIndex;
+        if (ticks <= timeoutTicks / 2) {
+            lastIndexHalfway = lastIndex;
         }
-        if (ticks < patience) {
+        if (ticks < timeoutTicks) {
             return false;
         }
-        boolean othersWrite = lastHalfway > lastBefore && committed >= lastHalfway;
-        begin(lastIndex);
-        return othersWrite;
+        boolean peersProgressed = lastIndexHalfway > lastIndexAtStart && commitIndex >= lastIndexHalfway;
+        reset(lastIndex);
+        return peersProgressed;
     }
 
-    private void begin(long lastIndex) {
+    private void reset(long lastIndex) {
         ticks = 0;
-        lastBefore = lastIndex;
-        lastHalfway = lastIndex;
+        lastIndexAtStart = lastIndex;
+        lastIndexHalfway = lastIndex;
     }
 }

@@ -22,12 +22,12 @@ final class DurabilityTracker {
         final HardState hardState;
 
         /** This write makes the present log durable up to this index. */
-        long vouchesFor;
+        long validUpToIndex;
 
         Write(EntryId last, HardState hardState) {
             this.last = last;
             this.hardState = hardState;
-            this.vouchesFor = last.index();
+            this.validUpToIndex = last.index();
         }
     }
 
@@ -47,36 +47,36 @@ final class DurabilityTracker {
     }
 
     /** True if this term and this vote are durable. */
-    boolean covers(long term, long vote) {
+    boolean isDurable(long term, long vote) {
         return hardState.currentTerm() == term && hardState.votedFor() == vote;
     }
 
     /** A write is handed out: the log ends with {@code last} and the hard state is {@code state} once it is durable. */
-    void asked(EntryId last, HardState state) {
+    void onWriteRequested(EntryId last, HardState state) {
         outstanding.addLast(new Write(last, state));
     }
 
     /** The log was cut: what is on disk or being written from {@code fromIndex} on no longer counts. */
-    void truncated(long fromIndex) {
+    void onTruncated(long fromIndex) {
         index = Math.min(index, fromIndex - 1);
         for (Write write : outstanding) {
-            write.vouchesFor = Math.min(write.vouchesFor, fromIndex - 1);
+            write.validUpToIndex = Math.min(write.validUpToIndex, fromIndex - 1);
         }
     }
 
-    /** The state machine is durable up to {@code markIndex}, whatever the log holds. */
-    void raisedTo(long markIndex) {
-        index = Math.max(index, markIndex);
+    /** The state machine is durable up to {@code snapshotIndex}, whatever the log holds. */
+    void advanceTo(long snapshotIndex) {
+        index = Math.max(index, snapshotIndex);
     }
 
     /**
      * The oldest outstanding write is durable. If several were gathered, so are all up to the first one that ends with
      * {@code last}.
      */
-    void persisted(EntryId last) {
+    void onPersisted(EntryId last) {
         while (!outstanding.isEmpty()) {
             Write write = outstanding.removeFirst();
-            index = Math.max(index, write.vouchesFor);
+            index = Math.max(index, write.validUpToIndex);
             hardState = write.hardState;
             if (write.last.equals(last)) {
                 return;

@@ -63,13 +63,13 @@ public sealed interface Effect {
     record SendSnapshot(long peer) implements Effect {}
 
     /** The leader's {@link Message.InstallSnapshot} is newer than this log: install the received store. */
-    record InstallSnapshot(SnapshotMetadata mark, long leader) implements Effect {}
+    record InstallSnapshot(SnapshotMetadata snapshot, long leader) implements Effect {}
 
     /**
      * The leader's disk has written nothing for an election timeout, while other disks have. The leader tries to hand
      * over to that member.
      */
-    record HeldUpByDisk(long to) implements Effect {}
+    record DiskStalled(long to) implements Effect {}
 
     /** Leadership transfer ended. */
     record TransferEnded(long to, boolean completed) implements Effect {}

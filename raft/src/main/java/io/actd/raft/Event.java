@@ -55,7 +55,7 @@ public sealed interface Event {
      * {@code keepEntries} of them are kept, up to 256 KiB. A leader also keeps the entries needed by peers that answer or
      * are being sent the store. Of all these only the newest {@code keepBytes} are kept.
      */
-    record Compact(SnapshotMetadata mark, long keepEntries, long keepBytes) implements Event {}
+    record Compact(SnapshotMetadata snapshot, long keepEntries, long keepBytes) implements Event {}
 
     /**
      * The answer to {@link Effect.ReadLog}: committed entries that follow directly on {@code previous}. None if the log
@@ -77,17 +77,17 @@ public sealed interface Event {
     record PeerUnreachable(long peer) implements Event {}
 
     /**
-     * A transfer of the store to this peer ended. If it was delivered, the peer has the store up to {@code mark}, and
+     * A transfer of the store to this peer ended. If it was delivered, the peer has the store up to {@code snapshot}, and
      * is now told to install it.
      */
-    record SnapshotSent(long peer, SnapshotMetadata mark, boolean delivered) implements Event {}
+    record SnapshotSent(long peer, SnapshotMetadata snapshot, boolean delivered) implements Event {}
 
     /** The store received from the leader is installed and durable; the log restarts behind the mark. */
-    record SnapshotInstalled(SnapshotMetadata mark) implements Event {}
+    record SnapshotInstalled(SnapshotMetadata snapshot) implements Event {}
 
     /**
      * The {@link Effect.InstallSnapshot} cannot be carried out: the store did not arrive whole. The leader sends it again.
      * Until this or {@link SnapshotInstalled} nothing is handed out for applying.
      */
-    record SnapshotAbandoned(SnapshotMetadata mark) implements Event {}
+    record SnapshotAbandoned(SnapshotMetadata snapshot) implements Event {}
 }

@@ -4,7 +4,7 @@ import io.actd.raft.Effect.DropReason;
 import io.actd.raft.Effect.ReadDropped;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.AppendEntries;
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.invariant.Invariant;
 import java.util.List;
 
@@ -30,8 +30,8 @@ final class Follower implements Role {
         this.state = state;
         this.leader = leader;
         this.transferTo = transferTo;
-        this.electionTimeoutTicks = state.drawElectionTimeout();
-        this.reads = new ForwardedReads(state.drawReadBase());
+        this.electionTimeoutTicks = state.randomElectionTimeout();
+        this.reads = new ForwardedReads(state.randomReadSequence());
     }
 
     @Override
@@ -43,7 +43,7 @@ final class Follower implements Role {
         }
         Role next = campaign(); // §5.2: no communication over the election timeout: there is no viable leader
         if (next == this) { // a learner, or a membership not fully applied
-            endTransfer(false);
+            reportTransferResult(false);
             forgetLeader();
         }
         return next;
@@ -53,62 +53,63 @@ final class Follower implements Role {
     public Role receive(Message message) {
         switch (message) {
             case Message.RequestVote request -> {
-                if (answer(request) && !request.preVote()) {
+                if (handleVoteRequest(request) && !request.preVote()) {
                     elapsedTicks = 0; // §5.2: granting a vote counts as communication
                 }
             }
             case AppendEntries append -> {
-                hear(append.from());
-                if (append.entries().isEmpty() || !state.logIsFull()) { // else treated as lost: it comes again
+                onLeaderContact(append.from());
+                if (append.entries().isEmpty() || !state.isLogFull()) { // else treated as lost: it comes again
                     append(append);
                 }
             }
             case Message.Heartbeat heartbeat -> {
-                hear(heartbeat.from());
-                checkMemory(heartbeat.commitIndex());
+                onLeaderContact(heartbeat.from());
+                checkNoRollback(heartbeat.commitIndex());
                 commitTo(heartbeat.commitIndex());
-                state.send(new Message.HeartbeatReply(
+                state.send(new Message.HeartbeatResponse(
                         state.self(), heartbeat.from(), state.currentTerm(), heartbeat.readRound()));
             }
             case Message.InstallSnapshot install -> {
-                hear(install.from());
+                onLeaderContact(install.from());
                 install(install);
             }
             case Message.TimeoutNow timeout -> {
-                hear(timeout.from());
+                onLeaderContact(timeout.from());
                 if (state.mayCampaign()) {
-                    return Candidate.stand(state, true); // thesis §3.10: without pre-vote, the leader itself asks
+                    return Candidate.startElection(
+                            state, true); // thesis §3.10: without pre-vote, the leader itself asks
                 }
             }
-            case Message.ReadIndexReply reply -> {
-                Long readId = reads.answered(reply.readId());
+            case Message.ReadIndexResponse response -> {
+                Long readId = reads.complete(response.readId());
                 if (readId != null) {
-                    state.tellRead(new Effect.ReadReady(readId, reply.readIndex()));
+                    state.releaseRead(new Effect.ReadReady(readId, response.readIndex()));
                 }
             }
             // For candidates and leaders. A member that sends a proposal or a read here believes that this
             // one still leads; its client asks again.
-            case Message.RequestVoteReply ignored -> {}
-            case AppendEntriesReply ignored -> {}
-            case Message.HeartbeatReply ignored -> {}
+            case Message.RequestVoteResponse ignored -> {}
+            case AppendEntriesResponse ignored -> {}
+            case Message.HeartbeatResponse ignored -> {}
             case Message.ForwardedProposal ignored -> {}
             case Message.ReadIndexRequest ignored -> {}
         }
         return this;
     }
 
-    private void hear(long from) {
+    private void onLeaderContact(long from) {
         Invariant.check(leader == 0 || leader == from, "one-leader-per-term", leader, from);
         elapsedTicks = 0;
         leader = from;
-        endTransfer(transferTo == from);
+        reportTransferResult(transferTo == from);
     }
 
     /**
      * A heartbeat only commits entries that this member has acknowledged to that leader in this term. So none may be
      * missing.
      */
-    private void checkMemory(long acknowledgedIndex) {
+    private void checkNoRollback(long acknowledgedIndex) {
         long lastIndex = state.log().lastIndex();
         if (acknowledgedIndex > lastIndex) {
             throw new LogRollbackException("this disk was put back to an earlier state: its log ends at entry "
@@ -118,11 +119,11 @@ final class Follower implements Role {
 
     /** AppendEntries RPC, receiver implementation (Figure 2). */
     private void append(AppendEntries received) {
-        AppendEntries request = behindCommitted(received);
+        AppendEntries request = skipCommitted(received);
         EntryId previous = request.previous();
         if (previous.index() < state.commitIndex()) {
             // Late. Committed entries are the same everywhere (§5.4), so it is enough to tell where they end.
-            tellHeld(request.from(), state.commitIndex());
+            acknowledgeDurable(request.from(), state.commitIndex());
             return;
         }
         if (!state.log().matches(previous)) {
@@ -133,9 +134,10 @@ final class Follower implements Role {
         boolean appended = appendNew(request.entries());
         commitTo(Math.min(request.leaderCommit(), lastNew)); // §5.3: never beyond the last new entry
         if (appended) {
-            state.promise(accepted(request.from(), lastNew), lastNew); // the leader counts it towards the majority
+            state.sendWhenDurable(
+                    acceptance(request.from(), lastNew), lastNew); // the leader counts it towards the majority
         } else {
-            tellHeld(request.from(), lastNew);
+            acknowledgeDurable(request.from(), lastNew);
         }
     }
 
@@ -144,14 +146,14 @@ final class Follower implements Role {
      * may not be durable here yet. Then the leader sends them again, and would do so for ever if the whole message were
      * dropped.
      */
-    private AppendEntries behindCommitted(AppendEntries request) {
+    private AppendEntries skipCommitted(AppendEntries request) {
         List<Entry> entries = request.entries();
-        long known = state.commitIndex() - request.previous().index();
-        if (known <= 0 || known >= entries.size()) {
+        long skipped = state.commitIndex() - request.previous().index();
+        if (skipped <= 0 || skipped >= entries.size()) {
             return request;
         }
-        EntryId previous = entries.get((int) known - 1).id();
-        List<Entry> rest = entries.subList((int) known, entries.size());
+        EntryId previous = entries.get((int) skipped - 1).id();
+        List<Entry> rest = entries.subList((int) skipped, entries.size());
         return new AppendEntries(request.from(), request.to(), request.term(), previous, rest, request.leaderCommit());
     }
 
@@ -160,14 +162,15 @@ final class Follower implements Role {
      * missing.
      */
     private boolean appendNew(List<Entry> entries) {
-        int known = 0;
-        while (known < entries.size() && state.log().matches(entries.get(known).id())) {
-            known++;
+        int skipped = 0;
+        while (skipped < entries.size()
+                && state.log().matches(entries.get(skipped).id())) {
+            skipped++;
         }
-        if (known == entries.size()) {
+        if (skipped == entries.size()) {
             return false; // a late message must not cut later entries
         }
-        List<Entry> missing = entries.subList(known, entries.size());
+        List<Entry> missing = entries.subList(skipped, entries.size());
         long from = missing.get(0).index();
         if (from <= state.log().lastIndex()) {
             state.truncateFrom(from);
@@ -179,18 +182,18 @@ final class Follower implements Role {
     /**
      * Nothing is to be written: tells the leader at once what is durable. A write under way sends its own answer later.
      */
-    private void tellHeld(long to, long matchIndex) {
-        state.send(accepted(to, Math.min(matchIndex, state.durableIndex())));
+    private void acknowledgeDurable(long to, long matchIndex) {
+        state.send(acceptance(to, Math.min(matchIndex, state.durableIndex())));
     }
 
-    private AppendEntriesReply accepted(long to, long matchIndex) {
-        return new AppendEntriesReply(state.self(), to, state.currentTerm(), matchIndex, false, EntryId.ZERO);
+    private AppendEntriesResponse acceptance(long to, long matchIndex) {
+        return new AppendEntriesResponse(state.self(), to, state.currentTerm(), matchIndex, false, EntryId.ZERO);
     }
 
     private void reject(AppendEntries request) {
         EntryId previous = request.previous();
         EntryId hint = state.log().lastNotAfter(previous.index(), previous.term());
-        state.send(new AppendEntriesReply(
+        state.send(new AppendEntriesResponse(
                 state.self(), request.from(), state.currentTerm(), previous.index(), true, hint));
     }
 
@@ -202,20 +205,20 @@ final class Follower implements Role {
 
     /** InstallSnapshot RPC (§7). */
     private void install(Message.InstallSnapshot request) {
-        SnapshotMetadata mark = request.mark();
-        if (mark.index() > state.commitIndex() && !state.log().matches(mark.id())) {
-            state.install(mark, request.from()); // answered once it is installed
+        SnapshotMetadata snapshot = request.snapshot();
+        if (snapshot.index() > state.commitIndex() && !state.log().matches(snapshot.id())) {
+            state.install(snapshot, request.from()); // answered once it is installed
             return;
         }
         // The log has everything up to the mark. So the mark only tells that it is committed.
-        commitTo(mark.index());
-        tellHeld(request.from(), state.commitIndex());
+        commitTo(snapshot.index());
+        acknowledgeDurable(request.from(), state.commitIndex());
     }
 
     @Override
-    public void snapshotInstalled() {
+    public void onSnapshotInstalled() {
         if (leader != 0) {
-            tellHeld(leader, state.commitIndex());
+            acknowledgeDurable(leader, state.commitIndex());
         }
     }
 
@@ -238,40 +241,40 @@ final class Follower implements Role {
         if (leader == 0) {
             dropRead(readId);
         } else {
-            state.send(new Message.ReadIndexRequest(state.self(), leader, state.currentTerm(), reads.ask(readId)));
+            state.send(new Message.ReadIndexRequest(state.self(), leader, state.currentTerm(), reads.register(readId)));
         }
         return this;
     }
 
     private void dropRead(long readId) {
-        state.tell(new ReadDropped(readId));
+        state.report(new ReadDropped(readId));
     }
 
     private void forgetLeader() {
         leader = 0;
-        reads.giveUp().forEach(this::dropRead);
+        reads.abortAll().forEach(this::dropRead);
     }
 
-    private void endTransfer(boolean completed) {
+    private void reportTransferResult(boolean completed) {
         if (transferTo != 0) {
-            state.tell(new Effect.TransferEnded(transferTo, completed));
+            state.report(new Effect.TransferEnded(transferTo, completed));
             transferTo = 0;
         }
     }
 
     @Override
-    public void leave() {
-        endTransfer(false);
+    public void onExit() {
+        reportTransferResult(false);
         forgetLeader();
     }
 
     @Override
-    public Role persisted() {
+    public Role onPersisted() {
         return this;
     }
 
     @Override
-    public Role membershipChanged() {
+    public Role onMembershipChanged() {
         return this;
     }
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * index that is too low.
  */
 final class ForwardedReads {
-    private record Asked(long readId, long atTick) {}
+    private record PendingRead(long readId, long atTick) {}
 
-    private final Map<Long, Asked> byNumber = new LinkedHashMap<>();
+    private final Map<Long, PendingRead> byNumber = new LinkedHashMap<>();
     private long nextNumber;
     private long ticks;
 
@@ -26,38 +26,38 @@ final class ForwardedReads {
     }
 
     /** Returns the number under which the leader is asked. */
-    long ask(long readId) {
+    long register(long readId) {
         long number = nextNumber++;
-        byNumber.put(number, new Asked(readId, ticks));
+        byNumber.put(number, new PendingRead(readId, ticks));
         return number;
     }
 
     /** The id of the read with that number, which is now answered; null if it is unknown or was given up. */
     @Nullable
-    Long answered(long number) {
-        Asked asked = byNumber.remove(number);
-        return asked == null ? null : asked.readId();
+    Long complete(long number) {
+        PendingRead read = byNumber.remove(number);
+        return read == null ? null : read.readId();
     }
 
-    /** One tick passed; returns the reads that were asked {@code patienceTicks} ago and gives them up. */
-    List<Long> tick(int patienceTicks) {
+    /** One tick passed; returns the reads that were asked {@code timeoutTicks} ago and gives them up. */
+    List<Long> tick(int timeoutTicks) {
         ticks++;
-        List<Long> givenUp = new ArrayList<>();
+        List<Long> expired = new ArrayList<>();
         var oldestFirst = byNumber.values().iterator();
         while (oldestFirst.hasNext()) {
-            Asked asked = oldestFirst.next();
-            if (ticks - asked.atTick() < patienceTicks) {
+            PendingRead read = oldestFirst.next();
+            if (ticks - read.atTick() < timeoutTicks) {
                 break;
             }
-            givenUp.add(asked.readId());
+            expired.add(read.readId());
             oldestFirst.remove();
         }
-        return givenUp;
+        return expired;
     }
 
     /** Gives up all reads and returns their ids. */
-    List<Long> giveUp() {
-        List<Long> all = byNumber.values().stream().map(Asked::readId).toList();
+    List<Long> abortAll() {
+        List<Long> all = byNumber.values().stream().map(PendingRead::readId).toList();
         byNumber.clear();
         return all;
     }

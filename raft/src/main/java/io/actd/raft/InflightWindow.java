@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 
 /** Append messages with entries sent to one peer and not yet acknowledged; bounded in messages and in bytes. */
 final class InflightWindow {
-    private record Sent(long lastIndex, long bytes) {}
+    private record Inflight(long lastIndex, long bytes) {}
 
     private final int maxMessages;
     private final long maxBytes;
-    private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+    private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
     private long bytes;
 
     InflightWindow(int maxMessages, long maxBytes) {
@@ -17,23 +17,23 @@ final class InflightWindow {
     }
 
     boolean isFull() {
-        return sent.size() >= maxMessages || bytes >= maxBytes;
+        return inflight.size() >= maxMessages || bytes >= maxBytes;
     }
 
     void add(long lastIndex, long messageBytes) {
-        sent.addLast(new Sent(lastIndex, messageBytes));
+        inflight.addLast(new Inflight(lastIndex, messageBytes));
         bytes += messageBytes;
     }
 
     /** Everything up to {@code index} is acknowledged. */
     void acknowledge(long index) {
-        while (!sent.isEmpty() && sent.getFirst().lastIndex() <= index) {
-            bytes -= sent.removeFirst().bytes();
+        while (!inflight.isEmpty() && inflight.getFirst().lastIndex() <= index) {
+            bytes -= inflight.removeFirst().bytes();
         }
     }
 
     void clear() {
-        sent.clear();
+        inflight.clear();
         bytes = 0;
     }
 }

@@ -15,16 +15,16 @@ final class Leader implements Role {
     private final ReadIndexQueue reads = new ReadIndexQueue();
 
     /** Index of the empty entry of this leadership: once it is committed, so is everything before (§8). */
-    private final long firstOwnIndex;
+    private final long noOpIndex;
 
     /** Bytes of the entries behind the commit index. */
     private long uncommittedBytes;
 
     /** The commit index that was last sent to all peers. */
-    private long toldCommit;
+    private long broadcastCommitIndex;
 
     /** The last index that this leader has appended. The log must end there. */
-    private long ownLastIndex;
+    private long lastAppendedIndex;
 
     private int ticksSinceHeartbeat;
     private int ticksSinceQuorumCheck;
@@ -39,27 +39,27 @@ final class Leader implements Role {
      * takes them. If it succeeds, they are in no log, and the members that passed them on find out when an entry of the
      * next term is applied.
      */
-    private final List<Message.ForwardedProposal> late = new ArrayList<>();
+    private final List<Message.ForwardedProposal> deferredProposals = new ArrayList<>();
 
-    private long lateBytes;
+    private long deferredBytes;
 
-    private final DiskStallDetector ownDisk = new DiskStallDetector();
+    private final DiskStallDetector diskStallDetector = new DiskStallDetector();
 
     /** Voter to which leadership was last to be handed over because of this disk, 0 if none. */
-    private long heir;
+    private long lastStallTransferee;
 
     /**
      * More than 0 once this leader is removed. Then it only makes sure that the others know, and that one of them leads
      * (thesis §4.2.2).
      */
-    private int departureTicks;
+    private int ticksSinceRemoval;
 
     private Leader(RaftState state) {
         this.state = state;
         this.replication = new Replication(state);
-        this.ownLastIndex = state.log().lastIndex();
-        this.toldCommit = state.settledCommit();
-        this.firstOwnIndex = ownLastIndex + 1;
+        this.lastAppendedIndex = state.log().lastIndex();
+        this.broadcastCommitIndex = state.publishableCommitIndex();
+        this.noOpIndex = lastAppendedIndex + 1;
         this.uncommittedBytes = state.log()
                 .sizeBytes(
                         Math.max(state.commitIndex() + 1, state.log().firstIndex()),
@@ -70,9 +70,9 @@ final class Leader implements Role {
      * §8: a new leader commits an empty entry at once, to learn which entries are committed. The appends tell all peers
      * that it won.
      */
-    static Leader elected(RaftState s) {
-        Invariant.check(s.votedFor() == s.self(), "leader-voted-for-itself", s.votedFor(), s.self());
-        var leader = new Leader(s);
+    static Leader becomeLeader(RaftState state) {
+        Invariant.check(state.votedFor() == state.self(), "leader-voted-for-itself", state.votedFor(), state.self());
+        var leader = new Leader(state);
         leader.append(Entry.Type.NORMAL, List.of(Payload.EMPTY));
         leader.replication.sendAll(true);
         return leader;
@@ -83,27 +83,27 @@ final class Leader implements Role {
     @Override
     public Role tick() {
         replication.tick();
-        if (departing()) {
-            return depart();
+        if (isRemoved()) {
+            return stepDownAfterRemoval();
         }
         if (++ticksSinceQuorumCheck >= state.config().electionTicks()) {
             ticksSinceQuorumCheck = 0;
-            if (!replication.majorityHeard() && state.config().checkQuorum()) {
-                return giveUp();
+            if (!replication.checkQuorumActive() && state.config().checkQuorum()) {
+                return stepDownWithoutQuorum();
             }
         }
         if (transferTo != 0) {
             if (++transferTicks >= state.config().electionTicks()) {
-                endTransfer(); // thesis §3.10: the target has failed; go on leading
+                abortTransfer(); // thesis §3.10: the target has failed; go on leading
             } else {
                 continueTransfer(); // TimeoutNow was lost, or the target must apply a change of members first
             }
-        } else if (ownDiskStandsStill()) {
-            handOver();
+        } else if (isDiskStalled()) {
+            transferAfterDiskStall();
         }
         if (++ticksSinceHeartbeat >= state.config().heartbeatTicks()) {
             ticksSinceHeartbeat = 0;
-            replication.heartbeat(reads.running());
+            replication.heartbeat(reads.currentRound());
         }
         return this;
     }
@@ -113,27 +113,28 @@ final class Leader implements Role {
     @Override
     public Role receive(Message message) {
         switch (message) {
-            case Message.AppendEntriesReply reply -> onAppendReply(reply);
-            case Message.HeartbeatReply reply -> {
-                replication.onHeartbeatReply(reply.from());
-                reads.confirm(reply.from(), reply.readRound());
+            case Message.AppendEntriesResponse response -> onAppendResponse(response);
+            case Message.HeartbeatResponse response -> {
+                replication.onHeartbeatResponse(response.from());
+                reads.confirm(response.from(), response.readRound());
                 continueReads();
             }
-            case Message.RequestVote request -> answer(request);
+            case Message.RequestVote request -> handleVoteRequest(request);
             case Message.ForwardedProposal forwarded -> {
                 if (state.membership().contains(forwarded.from())) {
-                    take(forwarded);
+                    onProposal(forwarded);
                 }
             }
-            case Message.ReadIndexRequest request -> ask(new ReadIndexQueue.Read(request.from(), request.readId()));
+            case Message.ReadIndexRequest request ->
+                onReadRequest(new ReadIndexQueue.Read(request.from(), request.readId()));
             // §5.2: at most one leader can be elected in a given term.
             case Message.AppendEntries append -> onOtherLeader(append.from());
             case Message.Heartbeat heartbeat -> onOtherLeader(heartbeat.from());
             case Message.InstallSnapshot install -> onOtherLeader(install.from());
             // For followers and candidates, or late.
-            case Message.RequestVoteReply ignored -> {}
+            case Message.RequestVoteResponse ignored -> {}
             case Message.TimeoutNow ignored -> {}
-            case Message.ReadIndexReply ignored -> {}
+            case Message.ReadIndexResponse ignored -> {}
         }
         return this;
     }
@@ -142,10 +143,10 @@ final class Leader implements Role {
         Invariant.check(false, "one-leader-per-term", state.self(), from);
     }
 
-    private void onAppendReply(Message.AppendEntriesReply reply) {
-        replication.onReply(reply);
+    private void onAppendResponse(Message.AppendEntriesResponse response) {
+        replication.onAppendResponse(response);
         advanceCommit();
-        if (reply.from() == transferTo) {
+        if (response.from() == transferTo) {
             continueTransfer();
         }
     }
@@ -153,7 +154,7 @@ final class Leader implements Role {
     // ---- commit
 
     @Override
-    public Role persisted() {
+    public Role onPersisted() {
         advanceCommit();
         return this;
     }
@@ -163,33 +164,33 @@ final class Leader implements Role {
      * counting; older ones are committed along with them.
      */
     private void advanceCommit() {
-        if (departing()) {
+        if (isRemoved()) {
             return; // the next leader commits the remaining entries
         }
         long index = replication.majorityIndex();
-        boolean more = index > state.commitIndex() && state.log().termAt(index) == state.currentTerm();
-        if (more) {
+        boolean advanced = index > state.commitIndex() && state.log().termAt(index) == state.currentTerm();
+        if (advanced) {
             uncommittedBytes -= state.log().sizeBytes(state.commitIndex() + 1, index);
             state.commitTo(index);
         }
-        if (state.settledCommit() > toldCommit) {
-            toldCommit = state.settledCommit();
+        if (state.publishableCommitIndex() > broadcastCommitIndex) {
+            broadcastCommitIndex = state.publishableCommitIndex();
             replication.sendAll(true);
         }
-        if (more) {
+        if (advanced) {
             continueReads();
         }
     }
 
     private boolean hasCommittedInOwnTerm() {
-        return state.commitIndex() >= firstOwnIndex;
+        return state.commitIndex() >= noOpIndex;
     }
 
     // ---- proposals
 
     @Override
     public Role propose(Entry.Type type, List<Payload> payloads) {
-        take(new Message.ForwardedProposal(state.self(), state.self(), state.currentTerm(), type, payloads));
+        onProposal(new Message.ForwardedProposal(state.self(), state.self(), state.currentTerm(), type, payloads));
         return this;
     }
 
@@ -198,15 +199,15 @@ final class Leader implements Role {
      * a conf change that only has to wait, since its sender can not tell until when, and a proposal for which there is
      * no room, since its client can try later.
      */
-    private void take(Message.ForwardedProposal proposal) {
+    private void onProposal(Message.ForwardedProposal proposal) {
         long firstIndex = state.log().lastIndex() + 1;
-        DropReason refused = accept(proposal);
-        boolean own = proposal.from() == state.self();
-        boolean told = own || refused == DropReason.CONF_CHANGE_PENDING || refused == DropReason.LOG_FULL;
-        if (refused != null && told) {
-            state.tell(new Effect.ProposalDropped(proposal.from(), refused, proposal.payloads()));
-        } else if (own && state.log().lastIndex() >= firstIndex) {
-            state.tell(new Effect.Appended(firstIndex, proposal.payloads().size(), state.currentTerm()));
+        DropReason dropReason = accept(proposal);
+        boolean local = proposal.from() == state.self();
+        boolean reported = local || dropReason == DropReason.CONF_CHANGE_PENDING || dropReason == DropReason.LOG_FULL;
+        if (dropReason != null && reported) {
+            state.report(new Effect.ProposalDropped(proposal.from(), dropReason, proposal.payloads()));
+        } else if (local && state.log().lastIndex() >= firstIndex) {
+            state.report(new Effect.Appended(firstIndex, proposal.payloads().size(), state.currentTerm()));
         }
     }
 
@@ -226,14 +227,15 @@ final class Leader implements Role {
             bytes += Entry.sizeBytes(payload);
         }
         // The first proposal always fits, however large.
-        long openBytes = uncommittedBytes + lateBytes;
-        boolean tooMuch = openBytes > 0 && openBytes + bytes > state.config().maxUncommittedBytes();
-        if (tooMuch || state.logIsFull()) {
+        long pendingBytes = uncommittedBytes + deferredBytes;
+        boolean overLimit =
+                pendingBytes > 0 && pendingBytes + bytes > state.config().maxUncommittedBytes();
+        if (overLimit || state.isLogFull()) {
             return DropReason.LOG_FULL;
         }
         if (transferTo != 0) {
-            late.add(proposal);
-            lateBytes += bytes;
+            deferredProposals.add(proposal);
+            deferredBytes += bytes;
             return null;
         }
         append(type, proposal.payloads());
@@ -244,18 +246,18 @@ final class Leader implements Role {
     /** §5.3, Leader Append-Only: nothing is ever changed or deleted here. */
     private void append(Entry.Type type, List<Payload> payloads) {
         Invariant.check(
-                state.log().lastIndex() == ownLastIndex,
+                state.log().lastIndex() == lastAppendedIndex,
                 "leader-append-only",
                 state.log().lastIndex(),
-                ownLastIndex);
+                lastAppendedIndex);
         Invariant.check(
                 type != Entry.Type.CONF_CHANGE || !state.hasUnappliedConfChange(),
                 "one-conf-change-at-a-time",
-                ownLastIndex,
+                lastAppendedIndex,
                 payloads.size());
         List<Entry> entries = new ArrayList<>(payloads.size());
         for (Payload payload : payloads) {
-            var entry = new Entry(state.currentTerm(), ++ownLastIndex, type, payload);
+            var entry = new Entry(state.currentTerm(), ++lastAppendedIndex, type, payload);
             uncommittedBytes += entry.sizeBytes();
             entries.add(entry);
         }
@@ -266,27 +268,27 @@ final class Leader implements Role {
 
     @Override
     public Role readIndex(long readId) {
-        ask(new ReadIndexQueue.Read(state.self(), readId));
+        onReadRequest(new ReadIndexQueue.Read(state.self(), readId));
         return this;
     }
 
-    private void ask(ReadIndexQueue.Read read) {
-        if (!departing()
+    private void onReadRequest(ReadIndexQueue.Read read) {
+        if (!isRemoved()
                 && hasCommittedInOwnTerm()
-                && ReadIndexQueue.isConfirmedByAsking(state.membership(), state.self(), read.from())) {
-            answer(read, state.commitIndex());
+                && ReadIndexQueue.isConfirmedByRequest(state.membership(), state.self(), read.from())) {
+            releaseRead(read, state.commitIndex());
             return;
         }
-        reads.ask(read);
+        reads.add(read);
         continueReads();
     }
 
     /** Thesis §6.4: reads wait until an entry of this term is committed. Until then the commit index may be too low. */
     private void continueReads() {
-        while (!departing()) {
+        while (!isRemoved()) {
             if (reads.isConfirmed(state.membership(), state.self())) {
                 long readIndex = reads.readIndex();
-                reads.finish().forEach(read -> answer(read, readIndex));
+                reads.finish().forEach(read -> releaseRead(read, readIndex));
             }
             if (!reads.mayStart() || !hasCommittedInOwnTerm()) {
                 return;
@@ -299,12 +301,12 @@ final class Leader implements Role {
         }
     }
 
-    private void answer(ReadIndexQueue.Read read, long readIndex) {
+    private void releaseRead(ReadIndexQueue.Read read, long readIndex) {
         if (read.from() == state.self()) {
-            state.tellRead(new Effect.ReadReady(read.id(), readIndex));
+            state.releaseRead(new Effect.ReadReady(read.id(), readIndex));
         } else {
-            state.send(
-                    new Message.ReadIndexReply(state.self(), read.from(), state.currentTerm(), read.id(), readIndex));
+            state.send(new Message.ReadIndexResponse(
+                    state.self(), read.from(), state.currentTerm(), read.id(), readIndex));
         }
     }
 
@@ -316,12 +318,12 @@ final class Leader implements Role {
             return this;
         }
         if (transferTo != 0) {
-            endTransfer();
+            abortTransfer();
         }
         if (to == state.self()) {
-            state.tell(new Effect.TransferEnded(to, true));
-        } else if (to != 0 && (!state.membership().isVoter(to) || replication.isSentTheStore(to))) {
-            state.tell(new Effect.TransferEnded(to, false));
+            state.report(new Effect.TransferEnded(to, true));
+        } else if (to != 0 && (!state.membership().isVoter(to) || replication.isReceivingSnapshot(to))) {
+            state.report(new Effect.TransferEnded(to, false));
         } else if (to != 0) {
             transferTo = to;
             transferTicks = 0;
@@ -338,8 +340,8 @@ final class Leader implements Role {
         }
     }
 
-    private boolean ownDiskStandsStill() {
-        return ownDisk.standsStill(
+    private boolean isDiskStalled() {
+        return diskStallDetector.isStalled(
                 state.durableIndex(),
                 state.log().lastIndex(),
                 state.commitIndex(),
@@ -347,21 +349,21 @@ final class Leader implements Role {
     }
 
     /** Hands over to the voter that has written most of the log. If that failed, not to the same voter again. */
-    private void handOver() {
-        heir = replication.mostAdvancedVoter(heir);
-        if (heir != 0 && heir != state.self()) {
-            state.tell(new Effect.HeldUpByDisk(heir));
-            transferLeadership(heir);
+    private void transferAfterDiskStall() {
+        lastStallTransferee = replication.mostAdvancedVoter(lastStallTransferee);
+        if (lastStallTransferee != 0 && lastStallTransferee != state.self()) {
+            state.report(new Effect.DiskStalled(lastStallTransferee));
+            transferLeadership(lastStallTransferee);
         }
     }
 
-    private void endTransfer() {
-        state.tell(new Effect.TransferEnded(transferTo, false));
+    private void abortTransfer() {
+        state.report(new Effect.TransferEnded(transferTo, false));
         transferTo = 0;
-        lateBytes = 0;
-        List<Message.ForwardedProposal> waiting = List.copyOf(late);
-        late.clear();
-        waiting.forEach(this::take);
+        deferredBytes = 0;
+        List<Message.ForwardedProposal> waiting = List.copyOf(deferredProposals);
+        deferredProposals.clear();
+        waiting.forEach(this::onProposal);
     }
 
     // ---- peers and membership
@@ -374,37 +376,37 @@ final class Leader implements Role {
     }
 
     @Override
-    public void peerUnreachable(long peer) {
+    public void onPeerUnreachable(long peer) {
         replication.onUnreachable(peer);
     }
 
     @Override
-    public long neededFromIndex() {
-        return replication.neededFromIndex();
+    public long retainAfterIndex() {
+        return replication.retainAfterIndex();
     }
 
     @Override
-    public void logRead(Event.LogRead read) {
+    public void onLogRead(Event.LogRead read) {
         replication.onLogRead(read);
     }
 
     @Override
-    public void snapshotSent(Event.SnapshotSent sent) {
+    public void onSnapshotSent(Event.SnapshotSent sent) {
         replication.onSnapshotSent(sent);
     }
 
     @Override
-    public Role membershipChanged() {
-        if (departing()) {
+    public Role onMembershipChanged() {
+        if (isRemoved()) {
             return this;
         }
         if (transferTo != 0 && (!state.isVoter() || !state.membership().isVoter(transferTo))) {
-            endTransfer();
+            abortTransfer();
         }
         if (!state.isVoter()) {
-            return depart();
+            return stepDownAfterRemoval();
         }
-        replication.membershipChanged();
+        replication.onMembershipChanged();
         advanceCommit(); // a smaller majority may have it already
         continueReads();
         return this;
@@ -417,7 +419,7 @@ final class Leader implements Role {
      * may still hear it, if the network fails in one direction only. They would then wait for a whole election timeout,
      * so it asks one of them to campaign at once.
      */
-    private Role giveUp() {
+    private Role stepDownWithoutQuorum() {
         long next = transferTo != 0 ? transferTo : replication.mostAdvancedVoter(state.self());
         if (next != 0) {
             state.send(new Message.TimeoutNow(state.self(), next, state.currentTerm()));
@@ -431,8 +433,8 @@ final class Leader implements Role {
      * there were two voters, the other one can not lead before it knows that it is alone, and a single message may be
      * lost.
      */
-    private Role depart() {
-        if (++departureTicks > state.config().electionTicks()
+    private Role stepDownAfterRemoval() {
+        if (++ticksSinceRemoval > state.config().electionTicks()
                 || state.membership().voters().isEmpty()) {
             return follow(0);
         }
@@ -442,8 +444,8 @@ final class Leader implements Role {
         return this;
     }
 
-    private boolean departing() {
-        return departureTicks > 0;
+    private boolean isRemoved() {
+        return ticksSinceRemoval > 0;
     }
 
     /** A running transfer may be the reason for the new term. So the follower watches which member has won. */
@@ -455,10 +457,10 @@ final class Leader implements Role {
     }
 
     @Override
-    public void leave() {
-        for (ReadIndexQueue.Read read : reads.giveUp()) {
+    public void onExit() {
+        for (ReadIndexQueue.Read read : reads.abortAll()) {
             if (read.from() == state.self()) { // followers drop theirs when they see the new term
-                state.tell(new Effect.ReadDropped(read.id()));
+                state.report(new Effect.ReadDropped(read.id()));
             }
         }
     }

@@ -28,7 +28,7 @@ public sealed interface Message {
             implements Message {}
 
     /** Answer to {@link RequestVote}. */
-    record RequestVoteReply(long from, long to, long term, boolean preVote, boolean granted) implements Message {}
+    record RequestVoteResponse(long from, long to, long term, boolean preVote, boolean granted) implements Message {}
 
     /**
      * AppendEntries RPC with entries, or an empty probe (§5.3).
@@ -49,7 +49,7 @@ public sealed interface Message {
      * @param hint if rejected: where the leader should look next, the last entry here at or before the conflict with a
      *     term not above the leader's (conflict hints by term, §5.3)
      */
-    record AppendEntriesReply(long from, long to, long term, long matchIndex, boolean rejected, EntryId hint)
+    record AppendEntriesResponse(long from, long to, long term, long matchIndex, boolean rejected, EntryId hint)
             implements Message {}
 
     /**
@@ -61,10 +61,10 @@ public sealed interface Message {
     record Heartbeat(long from, long to, long term, long commitIndex, long readRound) implements Message {}
 
     /** Answer to {@link Heartbeat}, with its read round. */
-    record HeartbeatReply(long from, long to, long term, long readRound) implements Message {}
+    record HeartbeatResponse(long from, long to, long term, long readRound) implements Message {}
 
     /** InstallSnapshot RPC (§7): only the mark; the state itself travels on a channel of its own before this. */
-    record InstallSnapshot(long from, long to, long term, SnapshotMetadata mark) implements Message {}
+    record InstallSnapshot(long from, long to, long term, SnapshotMetadata snapshot) implements Message {}
 
     /** The leader asks a follower to campaign at once (thesis §3.10). */
     record TimeoutNow(long from, long to, long term) implements Message {}
@@ -82,5 +82,5 @@ public sealed interface Message {
     record ReadIndexRequest(long from, long to, long term, long readId) implements Message {}
 
     /** Answer to {@link ReadIndexRequest}: reads of that id may run once {@code readIndex} is applied. */
-    record ReadIndexReply(long from, long to, long term, long readId, long readIndex) implements Message {}
+    record ReadIndexResponse(long from, long to, long term, long readId, long readIndex) implements Message {}
 }

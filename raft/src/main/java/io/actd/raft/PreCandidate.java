@@ -18,31 +18,31 @@ final class PreCandidate implements Role {
 
     private PreCandidate(RaftState state) {
         this.state = state;
-        this.electionTimeoutTicks = state.drawElectionTimeout();
+        this.electionTimeoutTicks = state.randomElectionTimeout();
     }
 
     /** Asks all voters; a lone voter goes on to the election at once. */
-    static Role ask(RaftState s) {
-        var role = new PreCandidate(s);
-        role.votes.record(s.self(), true);
-        role.askSilent();
-        return role.count();
+    static Role startPreVote(RaftState state) {
+        var role = new PreCandidate(state);
+        role.votes.record(state.self(), true);
+        role.requestMissingVotes();
+        return role.tallyVotes();
     }
 
-    private void askSilent() {
+    private void requestMissingVotes() {
         for (long peer : state.membership().voters()) {
-            if (!votes.has(peer)) {
+            if (!votes.hasVoted(peer)) {
                 state.send(new RequestVote(
                         state.self(), peer, state.currentTerm() + 1, state.log().last(), true, false));
             }
         }
     }
 
-    private Role count() {
+    private Role tallyVotes() {
         return switch (votes.outcome(state.membership())) {
-            case WON -> Candidate.stand(state, false);
+            case WON -> Candidate.startElection(state, false);
             case LOST -> follow(0);
-            case OPEN -> this;
+            case PENDING -> this;
         };
     }
 
@@ -52,48 +52,49 @@ final class PreCandidate implements Role {
         if (elapsedTicks >= electionTimeoutTicks) {
             return campaign();
         }
-        askSilent(); // a voter that still hears the old leader does not answer, but may soon hear it no longer
+        requestMissingVotes(); // a voter that still hears the old leader does not answer, but may soon hear it no
+                               // longer
         return this;
     }
 
     @Override
     public Role receive(Message message) {
         return switch (message) {
-            case Message.RequestVoteReply reply -> onReply(reply);
+            case Message.RequestVoteResponse response -> onVoteResponse(response);
             // A vote given in this term ends this attempt, since that candidate may win. So does a pre-vote
             // given to a higher id: otherwise two members that ask at once would both win the pre-vote, and
             // then split the votes.
             case RequestVote request ->
-                answer(request) && (!request.preVote() || request.from() > state.self()) ? follow(0) : this;
+                handleVoteRequest(request) && (!request.preVote() || request.from() > state.self()) ? follow(0) : this;
             case Message.AppendEntries append -> follow(append.from()).receive(append);
             case Message.Heartbeat heartbeat -> follow(heartbeat.from()).receive(heartbeat);
             case Message.InstallSnapshot install -> follow(install.from()).receive(install);
             case Message.TimeoutNow timeout -> follow(timeout.from()).receive(timeout);
             // For leaders, or late.
-            case Message.AppendEntriesReply ignored -> this;
-            case Message.HeartbeatReply ignored -> this;
+            case Message.AppendEntriesResponse ignored -> this;
+            case Message.HeartbeatResponse ignored -> this;
             case Message.ForwardedProposal ignored -> this;
             case Message.ReadIndexRequest ignored -> this;
-            case Message.ReadIndexReply ignored -> this;
+            case Message.ReadIndexResponse ignored -> this;
         };
     }
 
-    private Role onReply(Message.RequestVoteReply reply) {
-        boolean ofThisRound = reply.preVote() && (!reply.granted() || reply.term() == state.currentTerm() + 1);
+    private Role onVoteResponse(Message.RequestVoteResponse response) {
+        boolean ofThisRound = response.preVote() && (!response.granted() || response.term() == state.currentTerm() + 1);
         if (ofThisRound) {
-            votes.record(reply.from(), reply.granted());
+            votes.record(response.from(), response.granted());
         }
-        return count();
+        return tallyVotes();
     }
 
     @Override
-    public Role persisted() {
+    public Role onPersisted() {
         return this;
     }
 
     @Override
-    public Role membershipChanged() {
-        return state.mayCampaign() ? count() : follow(0);
+    public Role onMembershipChanged() {
+        return state.mayCampaign() ? tallyVotes() : follow(0);
     }
 
     @Override
@@ -104,12 +105,12 @@ final class PreCandidate implements Role {
 
     @Override
     public Role readIndex(long readId) {
-        state.tell(new ReadDropped(readId));
+        state.report(new ReadDropped(readId));
         return this;
     }
 
     @Override
-    public void leave() {}
+    public void onExit() {}
 
     @Override
     public RaftState state() {

@@ -41,7 +41,7 @@ final class Progress {
     private boolean reading;
 
     /** [volatile] the commit index in the last append message sent. */
-    private long commitTold;
+    private long sentCommitIndex;
 
     /** PROBE: a probe is under way; the next one leaves when it, or a heartbeat, is answered. */
     private boolean paused;
@@ -50,7 +50,7 @@ final class Progress {
     private boolean recentlyActive;
 
     /** The peer was heard between the last two checks. */
-    private boolean activeBefore;
+    private boolean previouslyActive;
 
     /** SNAPSHOT: start of the log when the store was asked for. The copy is no older. */
     private long snapshotFromIndex;
@@ -86,12 +86,12 @@ final class Progress {
         return recentlyActive;
     }
 
-    void heard() {
+    void markActive() {
         recentlyActive = true;
     }
 
-    void forgetActivity() {
-        activeBefore = recentlyActive;
+    void resetActivity() {
+        previouslyActive = recentlyActive;
         recentlyActive = false;
     }
 
@@ -104,8 +104,8 @@ final class Progress {
         };
     }
 
-    long commitTold() {
-        return commitTold;
+    long sentCommitIndex() {
+        return sentCommitIndex;
     }
 
     /** The last entry sent while {@link #mode} is REPLICATE. */
@@ -114,8 +114,8 @@ final class Progress {
     }
 
     /** A message with these entries, possibly none, is sent. */
-    void sent(List<Entry> entries, long commitIndex) {
-        commitTold = commitIndex;
+    void onSent(List<Entry> entries, long commitIndex) {
+        sentCommitIndex = commitIndex;
         if (mode == Mode.PROBE) {
             paused = true;
         } else if (!entries.isEmpty()) {
@@ -150,21 +150,21 @@ final class Progress {
      *
      * @param firstIndex first index of the leader's log; after a snapshot the peer can only go on from there
      */
-    void accepted(long index, long firstIndex) {
+    void onAccepted(long index, long firstIndex) {
         matchIndex = Math.max(matchIndex, index);
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         switch (mode) {
-            case PROBE -> replicate();
+            case PROBE -> becomeReplicate();
             case REPLICATE -> window.acknowledge(index);
             case SNAPSHOT -> {
                 if (matchIndex + 1 >= firstIndex || (delivered != null && matchIndex >= delivered.index())) {
-                    replicate();
+                    becomeReplicate();
                 }
             }
         }
     }
 
-    private void replicate() {
+    private void becomeReplicate() {
         mode = Mode.REPLICATE;
         delivered = null;
         window.clear();
@@ -174,16 +174,16 @@ final class Progress {
     /**
      * The peer has rejected a message: its entry at {@code rejectedIndex} is missing or has another term.
      *
-     * @param agreeIndex furthest index at which the logs can still agree
+     * @param maxMatchIndex furthest index at which the logs can still agree
      * @return false if the answer is late and tells nothing new
      */
-    boolean rejected(long rejectedIndex, long agreeIndex) {
+    boolean onRejected(long rejectedIndex, long maxMatchIndex) {
         switch (mode) {
             case PROBE -> {
                 if (nextIndex - 1 != rejectedIndex) {
                     return false;
                 }
-                nextIndex = Math.max(Math.min(rejectedIndex, agreeIndex + 1), matchIndex + 1);
+                nextIndex = Math.max(Math.min(rejectedIndex, maxMatchIndex + 1), matchIndex + 1);
                 paused = false;
                 return true;
             }
@@ -191,7 +191,7 @@ final class Progress {
                 if (rejectedIndex <= matchIndex) {
                     return false;
                 }
-                probe();
+                becomeProbe();
                 return true;
             }
             case SNAPSHOT -> {
@@ -202,7 +202,7 @@ final class Progress {
     }
 
     /** Messages may be lost: goes back to the last place where the logs are known to agree. */
-    void probe() {
+    void becomeProbe() {
         mode = Mode.PROBE;
         delivered = null;
         paused = false;
@@ -210,13 +210,13 @@ final class Progress {
         nextIndex = matchIndex + 1;
     }
 
-    /** As {@link #probe()}, but only once the peer has answered a heartbeat. */
-    void probeLater() {
-        probe();
+    /** As {@link #becomeProbe()}, but only once the peer has answered a heartbeat. */
+    void becomePausedProbe() {
+        becomeProbe();
         paused = true;
     }
 
-    void snapshot(long logStartIndex) {
+    void becomeSnapshot(long logStartIndex) {
         mode = Mode.SNAPSHOT;
         snapshotFromIndex = logStartIndex;
         delivered = null;
@@ -225,21 +225,21 @@ final class Progress {
     }
 
     /** The log behind this index will be sent to the peer; {@link Long#MAX_VALUE} if the peer does not answer. */
-    long neededFromIndex() {
+    long retainAfterIndex() {
         if (mode == Mode.SNAPSHOT) {
             return snapshotFromIndex;
         }
-        return recentlyActive || activeBefore ? matchIndex : Long.MAX_VALUE;
+        return recentlyActive || previouslyActive ? matchIndex : Long.MAX_VALUE;
     }
 
-    void delivered(SnapshotMetadata mark) {
-        delivered = mark;
+    void delivered(SnapshotMetadata snapshot) {
+        delivered = snapshot;
         ticksSinceDelivery = 0;
     }
 
-    /** One tick passed; true if a delivered store has not been acknowledged for {@code patienceTicks}. */
-    boolean outOfPatience(int patienceTicks) {
-        return mode == Mode.SNAPSHOT && delivered != null && ++ticksSinceDelivery >= patienceTicks;
+    /** One tick passed; true if a delivered store has not been acknowledged for {@code timeoutTicks}. */
+    boolean tickInstallTimeout(int timeoutTicks) {
+        return mode == Mode.SNAPSHOT && delivered != null && ++ticksSinceDelivery >= timeoutTicks;
     }
 
     @Override

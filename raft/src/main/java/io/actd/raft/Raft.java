@@ -1,8 +1,8 @@
 package io.actd.raft;
 
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.Message.RequestVote;
-import io.actd.raft.Message.RequestVoteReply;
+import io.actd.raft.Message.RequestVoteResponse;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
@@ -32,38 +32,38 @@ public final class Raft {
             case Event.Propose propose -> become(role.propose(propose.type(), propose.payloads()));
             case Event.ReadIndex read -> become(role.readIndex(read.readId()));
             case Event.Persisted persisted -> {
-                state.persisted(persisted.last());
-                become(role.persisted());
+                state.onPersisted(persisted.last());
+                become(role.onPersisted());
             }
-            case Event.Applied applied -> state.applied(applied.index());
+            case Event.Applied applied -> state.onApplied(applied.index());
             case Event.MembershipApplied applied -> {
                 if (state.applyMembership(applied.index(), applied.membership())) {
-                    become(role.membershipChanged());
+                    become(role.onMembershipChanged());
                 }
             }
             case Event.Compact compact -> {
                 saveCommit = true; // a mark counts on disk only if the saved commit index has reached it (spec FM-29)
-                state.compact(compact, role.neededFromIndex());
+                state.compact(compact, role.retainAfterIndex());
             }
-            case Event.LogRead read -> role.logRead(read);
+            case Event.LogRead read -> role.onLogRead(read);
             case Event.Campaign campaign -> become(role.campaign());
             case Event.TransferLeadership transfer -> become(role.transferLeadership(transfer.to()));
-            case Event.PeerUnreachable unreachable -> role.peerUnreachable(unreachable.peer());
-            case Event.SnapshotSent sent -> role.snapshotSent(sent);
+            case Event.PeerUnreachable unreachable -> role.onPeerUnreachable(unreachable.peer());
+            case Event.SnapshotSent sent -> role.onSnapshotSent(sent);
             case Event.SnapshotInstalled installed -> {
                 saveCommit = true;
-                state.installed(installed.mark());
-                role.snapshotInstalled();
-                become(role.membershipChanged());
+                state.onSnapshotInstalled(installed.snapshot());
+                role.onSnapshotInstalled();
+                become(role.onMembershipChanged());
             }
-            case Event.SnapshotAbandoned abandoned -> state.installationAbandoned();
+            case Event.SnapshotAbandoned abandoned -> state.onSnapshotAbandoned();
         }
         return state.finish(role, saveCommit);
     }
 
     private void become(Role next) {
         if (next != role) {
-            role.leave();
+            role.onExit();
             role = next;
         }
     }
@@ -79,9 +79,9 @@ public final class Raft {
             if (message instanceof RequestVote request && !request.leadershipTransfer() && role.hasCurrentLeader()) {
                 return; // §6, thesis §4.2.3: a member that hears a leader neither votes nor takes over the term
             }
-            if (!isPreVoting(message)) {
+            if (!carriesFutureTerm(message)) {
                 state.enterTerm(message.term());
-                become(role.follow(leaderSpeakingIn(message)));
+                become(role.follow(leaderOf(message)));
             }
         } else if (message.term() < state.currentTerm()) {
             rejectStale(message);
@@ -94,15 +94,15 @@ public final class Raft {
      * Thesis §9.6: a pre-vote and its grant carry a term that no member is in yet. A denial carries the term of its
      * sender.
      */
-    private static boolean isPreVoting(Message message) {
+    private static boolean carriesFutureTerm(Message message) {
         return switch (message) {
             case RequestVote request -> request.preVote();
-            case RequestVoteReply reply -> reply.preVote() && reply.granted();
+            case RequestVoteResponse response -> response.preVote() && response.granted();
             default -> false;
         };
     }
 
-    private static long leaderSpeakingIn(Message message) {
+    private static long leaderOf(Message message) {
         return switch (message) {
             case Message.AppendEntries append -> append.from();
             case Message.Heartbeat heartbeat -> heartbeat.from();
@@ -122,7 +122,7 @@ public final class Raft {
         long to = message.from();
         switch (message) {
             case RequestVote request ->
-                state.send(new RequestVoteReply(self, to, state.currentTerm(), request.preVote(), false));
+                state.send(new RequestVoteResponse(self, to, state.currentTerm(), request.preVote(), false));
             case Message.AppendEntries ignored -> sendTermTo(to);
             case Message.Heartbeat ignored -> sendTermTo(to);
             case Message.InstallSnapshot ignored -> sendTermTo(to);
@@ -131,7 +131,7 @@ public final class Raft {
     }
 
     private void sendTermTo(long oldLeader) {
-        state.send(new AppendEntriesReply(state.self(), oldLeader, state.currentTerm(), 0, true, EntryId.ZERO));
+        state.send(new AppendEntriesResponse(state.self(), oldLeader, state.currentTerm(), 0, true, EntryId.ZERO));
     }
 
     public Effect.RoleName role() {
@@ -158,8 +158,8 @@ public final class Raft {
     }
 
     /** Peers that answer need the log behind this index; {@link Long#MAX_VALUE} if none does. */
-    public long neededFromIndex() {
-        return role.neededFromIndex();
+    public long retainAfterIndex() {
+        return role.retainAfterIndex();
     }
 
     /** Bytes of the log in memory. */

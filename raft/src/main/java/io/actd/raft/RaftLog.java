@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * <p>Lists handed out are copies of references: truncation and compaction never alter them.
  */
 final class RaftLog {
-    private static final int MOST_TERM_ENDS = 1000;
+    private static final int MAX_TERM_ENDS = 1000;
 
     /**
      * The entry just before the first one held: the snapshot mark, or an earlier entry if catch-up entries are kept.
@@ -54,10 +54,10 @@ final class RaftLog {
 
     /** True if the log has, or is known to have had, exactly this entry. */
     boolean matches(EntryId id) {
-        return holdsTermOf(id.index()) && termAt(id.index()) == id.term();
+        return hasTermAt(id.index()) && termAt(id.index()) == id.term();
     }
 
-    boolean holdsTermOf(long index) {
+    boolean hasTermAt(long index) {
         return index >= start.index() && index <= lastIndex();
     }
 
@@ -71,9 +71,9 @@ final class RaftLog {
     }
 
     /** Adds entries that follow directly on the last one. */
-    void append(List<Entry> more) {
+    void append(List<Entry> newEntries) {
         EntryId last = last();
-        for (Entry entry : more) {
+        for (Entry entry : newEntries) {
             Invariant.check(entry.index() == last.index() + 1, "log-without-gap", entry.index(), last.index());
             Invariant.check(entry.term() >= last.term(), "log-terms-never-fall", entry.term(), last.term());
             if (entry.type() == Entry.Type.CONF_CHANGE) {
@@ -114,18 +114,18 @@ final class RaftLog {
             end = lastNotAfter(end.index(), end.term() - 1);
             termEnds.put(end.term(), end.index());
         }
-        while (termEnds.size() > MOST_TERM_ENDS) {
+        while (termEnds.size() > MAX_TERM_ENDS) {
             termEnds.pollFirstEntry();
         }
     }
 
-    /** Discards the whole log; it restarts behind {@code mark} (§7). */
-    void restartBehind(EntryId mark) {
+    /** Discards the whole log; it restarts behind {@code snapshot} (§7). */
+    void resetTo(EntryId snapshot) {
         entries.clear();
         confChanges.clear();
         termEnds.clear();
         sizeBytes = 0;
-        start = mark;
+        start = snapshot;
     }
 
     /** The entries {@code from..to}, both included. */

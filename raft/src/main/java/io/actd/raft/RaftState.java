@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftState {
     /** Of applied entries that no peer is known to need. Keeping more costs the garbage collector more than reading them from disk. */
-    private static final long SPARE_BYTES = 256 << 10;
+    private static final long MAX_CATCH_UP_BYTES = 256 << 10;
 
     private final RaftConfig config;
     private final RandomGenerator random;
@@ -31,7 +31,7 @@ final class RaftState {
     private long commitIndex;
 
     /** [volatile] highest index handed out for applying, monotonic; at most {@link #commitIndex}. */
-    private long handedOutIndex;
+    private long applyingIndex;
 
     /** [volatile] as of {@link #membershipIndex}: a change counts from when it is applied. */
     private Membership membership;
@@ -42,25 +42,25 @@ final class RaftState {
     /** Mark of the store that is being installed. Meanwhile no entries are handed out for applying. */
     private @Nullable SnapshotMetadata installing;
 
-    private HardState lastAsked;
+    private HardState lastRequestedHardState;
     private Effect.RoleChanged lastRole;
 
     RaftState(RaftConfig config, RecoveredState recovered, RandomGenerator random) {
         this.config = config;
         this.random = random;
-        this.log = new RaftLog(recovered.mark().id());
+        this.log = new RaftLog(recovered.snapshot().id());
         log.append(recovered.entries());
         currentTerm = recovered.hardState().currentTerm();
         votedFor = recovered.hardState().votedFor();
         // What was applied was committed, although the saved commit index may be behind it (spec FM-23).
         commitIndex = Math.max(recovered.hardState().commitIndex(), recovered.appliedIndex());
-        handedOutIndex = recovered.appliedIndex();
+        applyingIndex = recovered.appliedIndex();
         membership = recovered.membership();
         membershipIndex = recovered.appliedIndex();
         Invariant.check(
-                handedOutIndex >= recovered.mark().index(),
+                applyingIndex >= recovered.snapshot().index(),
                 "applied-from-mark",
-                handedOutIndex,
+                applyingIndex,
                 log.start().index());
         Invariant.check(commitIndex <= log.lastIndex(), "commit-within-log", commitIndex, log.lastIndex());
         Invariant.check(
@@ -68,9 +68,9 @@ final class RaftState {
                 "log-within-term",
                 currentTerm,
                 log.last().term());
-        lastAsked = recovered.hardState();
+        lastRequestedHardState = recovered.hardState();
         lastRole = new Effect.RoleChanged(Effect.RoleName.FOLLOWER, 0, currentTerm);
-        durability = new DurabilityTracker(lastAsked, log.lastIndex());
+        durability = new DurabilityTracker(lastRequestedHardState, log.lastIndex());
     }
 
     // ---- what the roles read
@@ -105,13 +105,13 @@ final class RaftState {
      * removed: it stops as soon as it hears of the commit. If the other voter forgot the commit in a crash, it would
      * wait for ever for the vote of the removed one.
      */
-    long settledCommit() {
-        long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), handedOutIndex), commitIndex);
+    long publishableCommitIndex() {
+        long first = log.firstConfChangeBetween(Math.max(durability.commitIndex(), applyingIndex), commitIndex);
         return first == 0 ? commitIndex : first - 1;
     }
 
     /** Memory has no room for more entries until some of the present ones are durable in the store. */
-    boolean logIsFull() {
+    boolean isLogFull() {
         return log.sizeBytes() > config.maxLogBytes();
     }
 
@@ -137,7 +137,7 @@ final class RaftState {
      * §5.2: random, so that split votes are rare; drawn anew for each role. At most 1.7 election timeouts, not 2:
      * competing pre-votes are settled by id, and the longest timeout decides how long the slowest failovers take.
      */
-    int drawElectionTimeout() {
+    int randomElectionTimeout() {
         return config.electionTicks() + random.nextInt((config.electionTicks() * 7 + 9) / 10);
     }
 
@@ -145,11 +145,11 @@ final class RaftState {
      * Ticks until the next attempt, once it is known that this election has no winner: at most half an election
      * timeout.
      */
-    int drawTurn() {
+    int randomRetryTicks() {
         return 1 + random.nextInt((config.electionTicks() + 1) / 2);
     }
 
-    long drawReadBase() {
+    long randomReadSequence() {
         return random.nextLong();
     }
 
@@ -169,8 +169,8 @@ final class RaftState {
     }
 
     /** True once this member's vote for itself in this term is durable. Only then it may be counted. */
-    boolean ownVoteIsDurable() {
-        return votedFor == self() && durability.covers(currentTerm, votedFor);
+    boolean isSelfVoteDurable() {
+        return votedFor == self() && durability.isDurable(currentTerm, votedFor);
     }
 
     /**
@@ -201,7 +201,7 @@ final class RaftState {
     void truncateFrom(long index) {
         Invariant.check(index > commitIndex, "committed-never-truncated", index, commitIndex);
         log.truncateFrom(index);
-        durability.truncated(index);
+        durability.onTruncated(index);
     }
 
     void commitTo(long index) {
@@ -214,44 +214,45 @@ final class RaftState {
      * The state machine is durable up to the mark: forgets older entries, except the newest ones that slow peers may
      * need.
      */
-    void compact(Event.Compact compact, long neededFromIndex) {
-        long markIndex = compact.mark().index();
-        Invariant.check(markIndex <= handedOutIndex, "compact-only-applied", markIndex, handedOutIndex);
-        if (markIndex > log.start().index()) {
-            long spare = Math.max(markIndex - compact.keepEntries(), log.startOfLast(SPARE_BYTES, markIndex));
-            long wanted = Math.min(spare, neededFromIndex);
-            log.compactTo(Math.max(wanted, log.startOfLast(compact.keepBytes(), markIndex)));
+    void compact(Event.Compact compact, long retainAfterIndex) {
+        long snapshotIndex = compact.snapshot().index();
+        Invariant.check(snapshotIndex <= applyingIndex, "compact-only-applied", snapshotIndex, applyingIndex);
+        if (snapshotIndex > log.start().index()) {
+            long catchUpStart =
+                    Math.max(snapshotIndex - compact.keepEntries(), log.startOfLast(MAX_CATCH_UP_BYTES, snapshotIndex));
+            long wanted = Math.min(catchUpStart, retainAfterIndex);
+            log.compactTo(Math.max(wanted, log.startOfLast(compact.keepBytes(), snapshotIndex)));
         }
     }
 
     // ---- membership
 
     /** Takes over the membership as of {@code index}; false if it is known already. */
-    boolean applyMembership(long index, Membership applied) {
+    boolean applyMembership(long index, Membership newMembership) {
         if (index <= membershipIndex) {
             return false;
         }
-        Invariant.check(index <= handedOutIndex, "membership-only-committed", index, handedOutIndex);
-        membership = applied;
+        Invariant.check(index <= applyingIndex, "membership-only-committed", index, applyingIndex);
+        membership = newMembership;
         membershipIndex = index;
         return true;
     }
 
-    void applied(long index) {
-        Invariant.check(index <= handedOutIndex, "applied-within-handed-out", index, handedOutIndex);
+    void onApplied(long index) {
+        Invariant.check(index <= applyingIndex, "applied-within-handed-out", index, applyingIndex);
     }
 
     // ---- snapshots
 
     /** §7: asks for the received store to be installed; nothing is handed out until that has ended. */
-    void install(SnapshotMetadata mark, long leader) {
-        if (installing == null || installing.index() < mark.index()) {
-            installing = mark;
-            step.errand(new Effect.InstallSnapshot(mark, leader));
+    void install(SnapshotMetadata snapshot, long leader) {
+        if (installing == null || installing.index() < snapshot.index()) {
+            installing = snapshot;
+            step.addIoRequest(new Effect.InstallSnapshot(snapshot, leader));
         }
     }
 
-    void installationAbandoned() {
+    void onSnapshotAbandoned() {
         installing = null;
     }
 
@@ -259,47 +260,47 @@ final class RaftState {
      * §7: the store now holds everything up to the mark. If the log has the mark's entry, what follows it is kept;
      * otherwise the whole log is discarded.
      */
-    void installed(SnapshotMetadata mark) {
-        if (installing != null && installing.index() <= mark.index()) {
+    void onSnapshotInstalled(SnapshotMetadata snapshot) {
+        if (installing != null && installing.index() <= snapshot.index()) {
             installing = null;
         }
-        if (mark.index() <= handedOutIndex) {
+        if (snapshot.index() <= applyingIndex) {
             return;
         }
-        if (log.matches(mark.id())) {
-            log.compactTo(mark.index());
+        if (log.matches(snapshot.id())) {
+            log.compactTo(snapshot.index());
         } else {
-            Invariant.check(mark.index() > commitIndex, "committed-never-truncated", mark.index(), commitIndex);
-            log.restartBehind(mark.id());
-            durability.truncated(1);
+            Invariant.check(snapshot.index() > commitIndex, "committed-never-truncated", snapshot.index(), commitIndex);
+            log.resetTo(snapshot.id());
+            durability.onTruncated(1);
         }
-        durability.raisedTo(mark.index());
-        handedOutIndex = mark.index();
-        if (mark.index() > commitIndex) {
-            commitTo(mark.index());
+        durability.advanceTo(snapshot.index());
+        applyingIndex = snapshot.index();
+        if (snapshot.index() > commitIndex) {
+            commitTo(snapshot.index());
         }
-        applyMembership(mark.index(), mark.membership());
+        applyMembership(snapshot.index(), snapshot.membership());
     }
 
-    void persisted(EntryId last) {
-        durability.persisted(last);
+    void onPersisted(EntryId last) {
+        durability.onPersisted(last);
     }
 
     // ---- effects
 
     /** Adds an effect that tells the owner something. */
-    void tell(Effect fact) {
-        step.fact(fact);
+    void report(Effect notification) {
+        step.addNotification(notification);
     }
 
     /** Hands out a read that may run; it comes after the commits. */
-    void tellRead(Effect.ReadReady read) {
-        step.read(read);
+    void releaseRead(Effect.ReadReady read) {
+        step.addRead(read);
     }
 
     /** Asks the owner for work that takes longer than a message. */
-    void ask(Effect errand) {
-        step.errand(errand);
+    void requestIo(Effect request) {
+        step.addIoRequest(request);
     }
 
     /**
@@ -307,15 +308,15 @@ final class RaftState {
      * are.
      */
     void send(Message message) {
-        promise(message, 0);
+        sendWhenDurable(message, 0);
     }
 
     /** Sends what promises that this term, this vote and the log up to {@code upTo} survive a crash (§5.1, Figure 2). */
-    void promise(Message message, long upTo) {
-        if (durability.covers(currentTerm, votedFor) && upTo <= durability.index()) {
+    void sendWhenDurable(Message message, long upTo) {
+        if (durability.isDurable(currentTerm, votedFor) && upTo <= durability.index()) {
             step.send(message);
         } else {
-            step.promise(message);
+            step.sendAfterPersist(message);
         }
     }
 
@@ -342,14 +343,15 @@ final class RaftState {
         var now = new HardState(currentTerm, votedFor, commitIndex);
         // Each newly committed conf change needs a sync, also while an earlier one is being written: see
         // settledCommit().
-        boolean unsettled = log.hasConfChangeBetween(Math.max(lastAsked.commitIndex(), handedOutIndex), commitIndex);
-        boolean mustSync = step.mustPersist() || now.mustSyncAfter(lastAsked) || unsettled;
-        boolean changed = !now.equals(lastAsked);
+        boolean confChangeCommitted =
+                log.hasConfChangeBetween(Math.max(lastRequestedHardState.commitIndex(), applyingIndex), commitIndex);
+        boolean mustSync = step.mustPersist() || now.mustSyncAfter(lastRequestedHardState) || confChangeCommitted;
+        boolean changed = !now.equals(lastRequestedHardState);
         if (!mustSync && !(saveCommit && changed)) {
             return List.of();
         }
-        lastAsked = now;
-        durability.asked(log.last(), now);
+        lastRequestedHardState = now;
+        durability.onWriteRequested(log.last(), now);
         return List.of(step.persist(changed ? now : null, log.last(), mustSync));
     }
 
@@ -359,12 +361,12 @@ final class RaftState {
      * recovered state is checked for that.
      */
     private List<Effect> commit() {
-        long upTo = Math.min(settledCommit(), durability.index());
-        if (installing != null || upTo <= handedOutIndex) {
+        long upTo = Math.min(publishableCommitIndex(), durability.index());
+        if (installing != null || upTo <= applyingIndex) {
             return List.of();
         }
-        List<Entry> entries = log.slice(handedOutIndex + 1, upTo);
-        handedOutIndex = upTo;
+        List<Entry> entries = log.slice(applyingIndex + 1, upTo);
+        applyingIndex = upTo;
         return List.of(new Effect.Commit(entries));
     }
 }

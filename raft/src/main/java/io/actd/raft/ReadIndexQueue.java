@@ -17,22 +17,22 @@ final class ReadIndexQueue {
     record Read(long from, long id) {}
 
     private List<Read> waiting = new ArrayList<>();
-    private List<Read> running = List.of();
+    private List<Read> inFlight = List.of();
     private final Set<Long> confirmed = new HashSet<>();
     private long round;
     private long readIndex;
 
-    void ask(Read read) {
+    void add(Read read) {
         waiting.add(read);
     }
 
     boolean mayStart() {
-        return running.isEmpty() && !waiting.isEmpty();
+        return inFlight.isEmpty() && !waiting.isEmpty();
     }
 
     /** Starts a round for all waiting reads. Returns its number, which is unique in the term of this leader. */
     long start(long commitIndex) {
-        running = waiting;
+        inFlight = waiting;
         waiting = new ArrayList<>();
         confirmed.clear();
         readIndex = commitIndex;
@@ -40,8 +40,8 @@ final class ReadIndexQueue {
     }
 
     /** Number of the round under way, 0 if none. Heartbeats repeat it, in case the first ones were lost. */
-    long running() {
-        return running.isEmpty() ? 0 : round;
+    long currentRound() {
+        return inFlight.isEmpty() ? 0 : round;
     }
 
     long readIndex() {
@@ -50,14 +50,14 @@ final class ReadIndexQueue {
 
     /** Member {@code from} still follows this leader, as of the start of that round. */
     void confirm(long from, long confirmedRound) {
-        if (confirmedRound != 0 && confirmedRound == running()) {
+        if (confirmedRound != 0 && confirmedRound == currentRound()) {
             confirmed.add(from);
         }
     }
 
     /** True if a majority, the leader included, has confirmed the round under way. */
     boolean isConfirmed(Membership membership, long self) {
-        if (running.isEmpty()) {
+        if (inFlight.isEmpty()) {
             return false;
         }
         long votes = membership.voters().stream()
@@ -71,7 +71,7 @@ final class ReadIndexQueue {
      * asked, in this term, it had voted in no later term, and neither has the leader now. A later leader needs the vote
      * of one of the two. So no later leader can have committed anything before the read was asked.
      */
-    static boolean isConfirmedByAsking(Membership membership, long self, long from) {
+    static boolean isConfirmedByRequest(Membership membership, long self, long from) {
         int votes = membership.isVoter(self) ? 1 : 0;
         if (from != self && membership.isVoter(from)) {
             votes++;
@@ -81,16 +81,16 @@ final class ReadIndexQueue {
 
     /** Ends the round; returns its reads. */
     List<Read> finish() {
-        List<Read> done = running;
-        running = List.of();
+        List<Read> done = inFlight;
+        inFlight = List.of();
         return done;
     }
 
     /** Gives up all reads and returns them. */
-    List<Read> giveUp() {
-        List<Read> all = new ArrayList<>(running);
+    List<Read> abortAll() {
+        List<Read> all = new ArrayList<>(inFlight);
         all.addAll(waiting);
-        running = List.of();
+        inFlight = List.of();
         waiting = new ArrayList<>();
         return all;
     }

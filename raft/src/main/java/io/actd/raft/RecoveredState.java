@@ -6,10 +6,14 @@ import java.util.List;
  * The state from which a member starts.
  *
  * @param hardState the last saved one
- * @param mark the snapshot mark behind which the log starts
+ * @param snapshot the snapshot mark behind which the log starts
  * @param entries everything behind the mark, without gap
  * @param membership as of {@code appliedIndex}
  * @param appliedIndex last index that the state machine holds, at least the mark; entries up to it count as committed
  */
 public record RecoveredState(
-        HardState hardState, SnapshotMetadata mark, List<Entry> entries, Membership membership, long appliedIndex) {}
+        HardState hardState,
+        SnapshotMetadata snapshot,
+        List<Entry> entries,
+        Membership membership,
+        long appliedIndex) {}

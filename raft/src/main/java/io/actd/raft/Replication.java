@@ -1,7 +1,7 @@
 package io.actd.raft;
 
 import io.actd.raft.Message.AppendEntries;
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.invariant.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,17 +13,17 @@ import java.util.TreeMap;
 /** Replicates the log of a leader (§5.3): knows the progress of every peer, and decides what to send to it. */
 final class Replication {
     /** After so many election timeouts a peer that got the store, but has not acknowledged it, is probed again. */
-    private static final int INSTALL_PATIENCE = 10;
+    private static final int INSTALL_ELECTION_TIMEOUTS = 10;
 
     private final RaftState state;
     private final Map<Long, Progress> peers = new TreeMap<>(Long::compareUnsigned);
 
     Replication(RaftState state) {
         this.state = state;
-        takeNew();
+        trackNewPeers();
     }
 
-    private List<Progress> takeNew() {
+    private List<Progress> trackNewPeers() {
         List<Progress> added = new ArrayList<>();
         Membership membership = state.membership();
         for (SortedSet<Long> ids : List.of(membership.voters(), membership.learners())) {
@@ -43,9 +43,9 @@ final class Replication {
      * Forgets removed peers and starts to probe new ones. New peers count as heard at first, so that a member added to
      * a small group does not cost the leader its majority at once.
      */
-    void membershipChanged() {
+    void onMembershipChanged() {
         peers.keySet().removeIf(peer -> !state.membership().contains(peer));
-        takeNew().forEach(Progress::heard);
+        trackNewPeers().forEach(Progress::markActive);
         peers.forEach((peer, progress) -> send(peer, progress, progress.mode() == Progress.Mode.PROBE));
     }
 
@@ -64,7 +64,7 @@ final class Replication {
         boolean empty = evenIfEmpty;
         while (progress.maySend()
                 && (empty || progress.nextIndex() <= state.log().lastIndex())) {
-            if (!state.log().holdsTermOf(progress.nextIndex() - 1)) {
+            if (!state.log().hasTermAt(progress.nextIndex() - 1)) {
                 readLog(peer, progress);
                 return;
             }
@@ -81,9 +81,9 @@ final class Replication {
     }
 
     private void send(long peer, Progress progress, EntryId previous, List<Entry> entries) {
-        state.send(
-                new AppendEntries(state.self(), peer, state.currentTerm(), previous, entries, state.settledCommit()));
-        progress.sent(entries, state.settledCommit());
+        state.send(new AppendEntries(
+                state.self(), peer, state.currentTerm(), previous, entries, state.publishableCommitIndex()));
+        progress.onSent(entries, state.publishableCommitIndex());
     }
 
     /**
@@ -97,7 +97,7 @@ final class Replication {
             return;
         }
         if (progress.recentlyActive() && progress.beginReading()) {
-            state.ask(new Effect.ReadLog(
+            state.requestIo(new Effect.ReadLog(
                     peer,
                     progress.nextIndex(),
                     state.log().start().index(),
@@ -118,7 +118,7 @@ final class Replication {
         if (progress.mode() == Progress.Mode.SNAPSHOT) {
             return;
         }
-        boolean inMemory = state.log().holdsTermOf(progress.nextIndex() - 1);
+        boolean inMemory = state.log().hasTermAt(progress.nextIndex() - 1);
         if (!inMemory && read.entries().isEmpty()) {
             sendSnapshot(read.peer(), progress);
             return;
@@ -135,8 +135,8 @@ final class Replication {
      */
     private void sendSnapshot(long peer, Progress progress) {
         if (progress.recentlyActive()) {
-            progress.snapshot(state.log().start().index());
-            state.ask(new Effect.SendSnapshot(peer));
+            progress.becomeSnapshot(state.log().start().index());
+            state.requestIo(new Effect.SendSnapshot(peer));
         }
     }
 
@@ -157,45 +157,45 @@ final class Replication {
     private void heartbeat(long peer, Progress progress, long readRound) {
         // Not the plain commit index: behind matchIndex the peer's log may differ from this one, and the peer
         // does not check that.
-        long commitIndex = Math.min(progress.matchIndex(), state.settledCommit());
+        long commitIndex = Math.min(progress.matchIndex(), state.publishableCommitIndex());
         state.send(new Message.Heartbeat(state.self(), peer, state.currentTerm(), commitIndex, readRound));
     }
 
     // ---- answers
 
     /** The peer took or rejected entries. */
-    void onReply(AppendEntriesReply reply) {
-        Progress progress = peers.get(reply.from());
+    void onAppendResponse(AppendEntriesResponse response) {
+        Progress progress = peers.get(response.from());
         if (progress == null) {
             return; // removed meanwhile
         }
-        progress.heard();
-        if (reply.rejected()) {
-            EntryId hint = reply.hint();
-            long agreeIndex =
+        progress.markActive();
+        if (response.rejected()) {
+            EntryId hint = response.hint();
+            long maxMatchIndex =
                     state.log().lastNotAfter(hint.index(), hint.term()).index();
-            if (progress.rejected(reply.matchIndex(), agreeIndex)) {
-                send(reply.from(), progress, true);
+            if (progress.onRejected(response.matchIndex(), maxMatchIndex)) {
+                send(response.from(), progress, true);
             }
             return;
         }
         Invariant.check(
-                reply.matchIndex() <= state.log().lastIndex(),
+                response.matchIndex() <= state.log().lastIndex(),
                 "match-within-leader-log",
-                reply.matchIndex(),
+                response.matchIndex(),
                 state.log().lastIndex());
-        progress.accepted(reply.matchIndex(), state.log().firstIndex());
+        progress.onAccepted(response.matchIndex(), state.log().firstIndex());
         // A peer that could not be sent anything may not know the latest commit index.
-        send(reply.from(), progress, progress.commitTold() < state.settledCommit());
+        send(response.from(), progress, progress.sentCommitIndex() < state.publishableCommitIndex());
     }
 
     /** The peer answered a heartbeat. Messages that it has not answered may be lost, so they are followed up. */
-    void onHeartbeatReply(long peer) {
+    void onHeartbeatResponse(long peer) {
         Progress progress = peers.get(peer);
         if (progress == null) {
             return;
         }
-        progress.heard();
+        progress.markActive();
         progress.resume();
         SnapshotMetadata delivered = progress.delivered();
         if (delivered != null) {
@@ -213,12 +213,12 @@ final class Replication {
     void onUnreachable(long peer) {
         Progress progress = peers.get(peer);
         if (progress != null && progress.mode() == Progress.Mode.REPLICATE) {
-            progress.probe();
+            progress.becomeProbe();
         }
     }
 
     /** True if that peer is being sent the store: it will not have the whole log soon. */
-    boolean isSentTheStore(long peer) {
+    boolean isReceivingSnapshot(long peer) {
         Progress progress = peers.get(peer);
         return progress != null && progress.mode() == Progress.Mode.SNAPSHOT;
     }
@@ -233,30 +233,31 @@ final class Replication {
             return;
         }
         if (sent.delivered()) {
-            progress.delivered(sent.mark());
-            sendInstall(sent.peer(), sent.mark());
+            progress.delivered(sent.snapshot());
+            sendInstall(sent.peer(), sent.snapshot());
         } else {
-            progress.probeLater();
+            progress.becomePausedProbe();
         }
     }
 
-    private void sendInstall(long peer, SnapshotMetadata mark) {
-        state.send(new Message.InstallSnapshot(state.self(), peer, state.currentTerm(), mark));
+    private void sendInstall(long peer, SnapshotMetadata snapshot) {
+        state.send(new Message.InstallSnapshot(state.self(), peer, state.currentTerm(), snapshot));
     }
 
     void tick() {
         for (Progress progress : peers.values()) {
-            if (progress.outOfPatience(INSTALL_PATIENCE * state.config().electionTicks())) {
-                progress.probeLater();
+            if (progress.tickInstallTimeout(
+                    INSTALL_ELECTION_TIMEOUTS * state.config().electionTicks())) {
+                progress.becomePausedProbe();
             }
         }
     }
 
     /** Some peer that answers, or soon will, needs the log behind this index. */
-    long neededFromIndex() {
+    long retainAfterIndex() {
         long from = Long.MAX_VALUE;
         for (Progress progress : peers.values()) {
-            from = Math.min(from, progress.neededFromIndex());
+            from = Math.min(from, progress.retainAfterIndex());
         }
         return from;
     }
@@ -301,15 +302,15 @@ final class Replication {
     }
 
     /** True if a majority was heard since the last call (thesis §6.2). */
-    boolean majorityHeard() {
-        int heard = 0;
+    boolean checkQuorumActive() {
+        int active = 0;
         for (long voter : state.membership().voters()) {
             Progress progress = peers.get(voter);
             if (voter == state.self() || (progress != null && progress.recentlyActive())) {
-                heard++;
+                active++;
             }
         }
-        peers.values().forEach(Progress::forgetActivity);
-        return heard >= state.membership().quorum();
+        peers.values().forEach(Progress::resetActivity);
+        return active >= state.membership().quorum();
     }
 }

@@ -4,7 +4,7 @@ import io.actd.raft.Effect.DropReason;
 import io.actd.raft.Effect.ProposalDropped;
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
-import io.actd.raft.Message.RequestVoteReply;
+import io.actd.raft.Message.RequestVoteResponse;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -31,24 +31,26 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     Role receive(Message message);
 
     /** Entries, a term or a vote became durable. */
-    Role persisted();
+    Role onPersisted();
 
     /** The membership has changed. */
-    Role membershipChanged();
+    Role onMembershipChanged();
 
     Role propose(Entry.Type type, List<Payload> payloads);
 
     Role readIndex(long readId);
 
     /** The member leaves this role: answers the requests that only this role could have answered. */
-    void leave();
+    void onExit();
 
     /** §5.2: starts an election, with a pre-vote if so configured (thesis §9.6). */
     default Role campaign() {
         if (!state().mayCampaign()) {
             return this;
         }
-        return state().config().preVote() ? PreCandidate.ask(state()) : Candidate.stand(state(), false);
+        return state().config().preVote()
+                ? PreCandidate.startPreVote(state())
+                : Candidate.startElection(state(), false);
     }
 
     /** Follows {@code leader} in the present term, 0 if there is none yet. */
@@ -59,7 +61,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     /** Only a leader can hand leadership over. */
     default Role transferLeadership(long to) {
         if (to != 0) {
-            state().tell(new Effect.TransferEnded(to, false));
+            state().report(new Effect.TransferEnded(to, false));
         }
         return this;
     }
@@ -70,43 +72,43 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
     }
 
     /** Only a leader looks after its peers. */
-    default void peerUnreachable(long peer) {}
+    default void onPeerUnreachable(long peer) {}
 
     /** Only a leader looks after its peers. */
-    default void logRead(Event.LogRead read) {}
+    default void onLogRead(Event.LogRead read) {}
 
     /** Only a leader looks after its peers. */
-    default void snapshotSent(Event.SnapshotSent sent) {}
+    default void onSnapshotSent(Event.SnapshotSent sent) {}
 
     /** Peers need the log behind this index; only a leader looks after them. */
-    default long neededFromIndex() {
+    default long retainAfterIndex() {
         return Long.MAX_VALUE;
     }
 
     /** The store is installed: a follower tells its leader what it now holds. */
-    default void snapshotInstalled() {}
+    default void onSnapshotInstalled() {}
 
     default void drop(DropReason reason, List<Payload> payloads) {
-        state().tell(new ProposalDropped(state().self(), reason, payloads));
+        state().report(new ProposalDropped(state().self(), reason, payloads));
     }
 
     /** Answers a request for a vote or a pre-vote; true if it is granted. */
-    default boolean answer(RequestVote request) {
-        RaftState s = state();
+    default boolean handleVoteRequest(RequestVote request) {
+        RaftState state = state();
         // §5.4.1: deny if the own log is more up-to-date than the candidate's.
-        boolean upToDate = request.last().compareTo(s.log().last()) >= 0;
+        boolean upToDate = request.last().compareTo(state.log().last()) >= 0;
         // §5.2: one vote per term, first come first served. A pre-vote binds nobody, but asks for a later term (thesis
         // §9.6).
-        boolean free = request.preVote()
-                ? request.term() > s.currentTerm()
-                : s.votedFor() == 0 || s.votedFor() == request.from();
-        boolean granted = upToDate && free;
+        boolean canVote = request.preVote()
+                ? request.term() > state.currentTerm()
+                : state.votedFor() == 0 || state.votedFor() == request.from();
+        boolean granted = upToDate && canVote;
         if (granted && !request.preVote()) {
-            s.voteFor(request.from());
+            state.voteFor(request.from());
         }
         // A granted pre-vote carries the requested term, any other answer the term of this member.
-        long term = granted ? request.term() : s.currentTerm();
-        s.send(new RequestVoteReply(s.self(), request.from(), term, request.preVote(), granted));
+        long term = granted ? request.term() : state.currentTerm();
+        state.send(new RequestVoteResponse(state.self(), request.from(), term, request.preVote(), granted));
         return granted;
     }
 }

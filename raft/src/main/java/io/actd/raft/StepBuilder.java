@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 /** Collects the effects of one event by kind, and finally puts them in order. */
 final class StepBuilder {
     /** Effects that the owner must know before anything is written or sent. */
-    private final List<Effect> facts = new ArrayList<>();
+    private final List<Effect> notifications = new ArrayList<>();
 
     private final List<Entry> entries = new ArrayList<>();
-    private final List<Message> promises = new ArrayList<>();
+    private final List<Message> sendAfterPersist = new ArrayList<>();
     private final List<Effect> sends = new ArrayList<>();
     private final List<Effect> reads = new ArrayList<>();
 
-    void fact(Effect effect) {
-        facts.add(effect);
+    void addNotification(Effect effect) {
+        notifications.add(effect);
     }
 
     void send(Message message) {
@@ -24,15 +24,15 @@ final class StepBuilder {
     }
 
     /** A message that may leave only after everything written so far is durable. */
-    void promise(Message message) {
-        promises.add(message);
+    void sendAfterPersist(Message message) {
+        sendAfterPersist.add(message);
     }
 
     /**
      * Asks for work that takes longer than a message: a copy of the store, a read of the disk. It comes after the
      * messages sent so far.
      */
-    void errand(Effect effect) {
+    void addIoRequest(Effect effect) {
         sends.add(effect);
     }
 
@@ -40,33 +40,37 @@ final class StepBuilder {
         entries.addAll(appended);
     }
 
-    void read(Effect effect) {
+    void addRead(Effect effect) {
         reads.add(effect);
     }
 
     boolean mustPersist() {
-        return !entries.isEmpty() || !promises.isEmpty();
+        return !entries.isEmpty() || !sendAfterPersist.isEmpty();
     }
 
     /** Returns everything that this event has to write. */
     Persist persist(@Nullable HardState changed, EntryId last, boolean mustSync) {
-        return new Persist(changed, List.copyOf(entries), last, mustSync, List.copyOf(promises));
+        return new Persist(changed, List.copyOf(entries), last, mustSync, List.copyOf(sendAfterPersist));
     }
 
     /** Puts the effects in order and empties the builder. */
     Step build(List<Effect> roleChange, List<Persist> persist, List<Effect> commit) {
-        if (facts.isEmpty() && sends.isEmpty() && reads.isEmpty() && roleChange.isEmpty() && persist.isEmpty()) {
+        if (notifications.isEmpty()
+                && sends.isEmpty()
+                && reads.isEmpty()
+                && roleChange.isEmpty()
+                && persist.isEmpty()) {
             return commit.isEmpty() ? Step.NOTHING : new Step(commit);
         }
         List<Effect> ordered = new ArrayList<>(roleChange);
-        ordered.addAll(facts);
+        ordered.addAll(notifications);
         ordered.addAll(persist);
         ordered.addAll(sends);
         ordered.addAll(commit);
         ordered.addAll(reads);
-        facts.clear();
+        notifications.clear();
         entries.clear();
-        promises.clear();
+        sendAfterPersist.clear();
         sends.clear();
         reads.clear();
         return new Step(List.copyOf(ordered));

@@ -6,37 +6,37 @@ import java.util.Map;
 /** The answers to one election or pre-vote, counted with the present membership. Answers of learners do not count. */
 final class VoteTracker {
     enum Outcome {
-        OPEN,
+        PENDING,
         WON,
         LOST
     }
 
-    private final Map<Long, Boolean> answers = new HashMap<>();
+    private final Map<Long, Boolean> votes = new HashMap<>();
 
     /** Records an answer. Only the first answer of a member counts. */
     void record(long voter, boolean granted) {
-        answers.putIfAbsent(voter, granted);
+        votes.putIfAbsent(voter, granted);
     }
 
-    boolean has(long voter) {
-        return answers.containsKey(voter);
+    boolean hasVoted(long voter) {
+        return votes.containsKey(voter);
     }
 
     /** §5.2: won with a majority; lost when a majority has denied or too few are left. */
     Outcome outcome(Membership membership) {
         int granted = 0;
-        int open = 0;
+        int missing = 0;
         for (long voter : membership.voters()) {
-            Boolean answer = answers.get(voter);
-            if (answer == null) {
-                open++;
-            } else if (answer) {
+            Boolean vote = votes.get(voter);
+            if (vote == null) {
+                missing++;
+            } else if (vote) {
                 granted++;
             }
         }
         if (granted >= membership.quorum()) {
             return Outcome.WON;
         }
-        return granted + open < membership.quorum() ? Outcome.LOST : Outcome.OPEN;
+        return granted + missing < membership.quorum() ? Outcome.LOST : Outcome.PENDING;
     }
 }

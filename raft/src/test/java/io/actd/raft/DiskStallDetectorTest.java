@@ -12,89 +12,89 @@ import org.junit.jupiter.api.Test;
 class DiskStallDetectorTest {
     private static final int TIMEOUT = 10;
 
-    private final SingleNodeFixture solo = SingleNodeFixture.leader();
+    private final SingleNodeFixture node = SingleNodeFixture.leader();
     private long last = 1;
 
     @BeforeEach
-    void diskStandsStill() {
-        solo.tick(1).holdDisk();
+    void stallDisk() {
+        node.tick(1).holdDisk();
     }
 
     private void entry(long... writtenBy) {
-        solo.propose("entry");
+        node.propose("entry");
         last++;
-        for (long peer : writtenBy) solo.receive(solo.holds(peer, last));
+        for (long peer : writtenBy) node.receive(node.ack(peer, last));
     }
 
-    private List<Long> heirs() {
-        return solo.seen(Effect.HeldUpByDisk.class).stream()
-                .map(Effect.HeldUpByDisk::to)
+    private List<Long> transferees() {
+        return node.seen(Effect.DiskStalled.class).stream()
+                .map(Effect.DiskStalled::to)
                 .toList();
     }
 
     @Test
-    void othersWrite_handsOverAfterAnElectionTimeout() {
+    void peersKeepWriting_transfersLeadershipAfterElectionTimeout() {
         entry(2, 3);
-        solo.tick(TIMEOUT - 1);
-        assertEquals(List.of(), heirs());
-        solo.tick(1);
-        assertEquals(List.of(2L), heirs());
-        assertEquals(2, solo.lastSent(Message.TimeoutNow.class).to());
+        node.tick(TIMEOUT - 1);
+        assertEquals(List.of(), transferees());
+        node.tick(1);
+        assertEquals(List.of(2L), transferees());
+        assertEquals(2, node.lastSent(Message.TimeoutNow.class).to());
     }
 
     @Test
-    void writesSomethingInTime_goesOnLeading() {
+    void diskProgressesInTime_keepsLeadership() {
         entry(2, 3);
         entry(2, 3);
-        solo.tick(TIMEOUT - 1);
-        solo.write();
-        solo.tick(TIMEOUT - 1);
-        solo.write();
-        solo.tick(2 * TIMEOUT);
-        assertEquals(List.of(), heirs());
+        node.tick(TIMEOUT - 1);
+        node.write();
+        node.tick(TIMEOUT - 1);
+        node.write();
+        node.tick(2 * TIMEOUT);
+        assertEquals(List.of(), transferees());
     }
 
     /** All disks are slow, and the others only began earlier. No other member could write a vote in time either. */
     @Test
-    void othersLackWhatCameMeanwhile_goesOnLeading() {
+    void peersLackNewerEntries_keepsLeadership() {
         entry();
-        solo.tick(1);
+        node.tick(1);
         for (int i = 0; i < 4; i++) {
             long behind = last;
             entry();
-            for (long peer : List.of(2L, 3L)) solo.receive(solo.holds(peer, behind));
-            solo.tick(TIMEOUT);
+            for (long peer : List.of(2L, 3L)) node.receive(node.ack(peer, behind));
+            node.tick(TIMEOUT);
         }
-        assertEquals(List.of(), heirs());
+        assertEquals(List.of(), transferees());
     }
 
     @Test
-    void nobodyElseWrites_goesOnLeading() {
+    void noPeerWrites_keepsLeadership() {
         entry();
         for (int i = 0; i < 4; i++) {
-            solo.receive(solo.holds(2, 1)).receive(solo.holds(3, 1)).tick(TIMEOUT);
+            node.receive(node.ack(2, 1)).receive(node.ack(3, 1)).tick(TIMEOUT);
         }
-        assertEquals(List.of(), heirs());
+        assertEquals(List.of(), transferees());
     }
 
     @Test
-    void heirDoesNotTakeOver_writesGoOn_thenItIsAnothersTurn() {
+    void transferFails_resumesWritesAndTriesAnotherVoter() {
         entry(2, 3);
-        solo.tick(TIMEOUT);
-        solo.receive(solo.holds(2, last)).receive(solo.holds(3, last)).tick(TIMEOUT);
-        assertEquals(List.of(new Effect.TransferEnded(2, false)), solo.seen(Effect.TransferEnded.class));
+        node.tick(TIMEOUT);
+        node.receive(node.ack(2, last)).receive(node.ack(3, last)).tick(TIMEOUT);
+        assertEquals(List.of(new Effect.TransferEnded(2, false)), node.seen(Effect.TransferEnded.class));
 
         entry(2, 3);
-        assertEquals(2, solo.seen(Effect.Appended.class).size());
-        solo.tick(TIMEOUT + 1);
-        assertEquals(List.of(2L, 3L), heirs());
+        assertEquals(2, node.seen(Effect.Appended.class).size());
+        node.tick(TIMEOUT + 1);
+        assertEquals(List.of(2L, 3L), transferees());
     }
 
     @Test
-    void transferRuns_isLeftAlone() {
+    void transferInProgress_isNotReplaced() {
         entry(2, 3);
-        solo.tick(TIMEOUT - 1).on(new Event.TransferLeadership(3)).tick(1);
-        assertEquals(List.of(), heirs());
-        assertEquals(3, solo.lastSent(Message.TimeoutNow.class).to());
+        node.tick(TIMEOUT - 1).on(new Event.TransferLeadership(3)).tick(1);
+        assertEquals(List.of(), transferees());
+        assertEquals(3, node.lastSent(Message.TimeoutNow.class).to());
     }
 }

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.raft.Effect.RoleName;
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.Message.RequestVote;
-import io.actd.raft.Message.RequestVoteReply;
+import io.actd.raft.Message.RequestVoteResponse;
 import io.actd.raft.invariant.Invariant;
 import java.util.HashSet;
 import java.util.List;
@@ -24,41 +24,41 @@ import org.junit.jupiter.api.Test;
 class ElectionTest {
     // §5.1: if one server's current term is smaller than the other's, it updates its term to the larger value.
     @Test
-    void laterTermSeen_isTakenOver() {
-        var solo = SingleNodeFixture.inTerm(3).receive(new Message.Heartbeat(2, 1, 5, 0, 0));
-        assertEquals(5, solo.raft.currentTerm());
-        assertEquals(2, solo.raft.leader());
+    void laterTermSeen_isAdopted() {
+        var node = SingleNodeFixture.inTerm(3).receive(new Message.Heartbeat(2, 1, 5, 0, 0));
+        assertEquals(5, node.raft.currentTerm());
+        assertEquals(2, node.raft.leader());
     }
 
     // §5.1: if a candidate or leader discovers that its term is out of date, it reverts to follower at once.
     @Test
     void leaderSeesLaterTerm_becomesFollower() {
-        var solo = SingleNodeFixture.leader().receive(new AppendEntriesReply(3, 1, 9, 0, true, EntryId.ZERO));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(9, solo.raft.currentTerm());
+        var node = SingleNodeFixture.leader().receive(new AppendEntriesResponse(3, 1, 9, 0, true, EntryId.ZERO));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(9, node.raft.currentTerm());
     }
 
     // §5.1: a server that receives a request with a stale term number rejects it.
     @Test
-    void staleAppend_isRejectedWithThePresentTerm() {
-        var solo = SingleNodeFixture.inTerm(5).receive(new Message.AppendEntries(2, 1, 4, EntryId.ZERO, List.of(), 0));
-        assertEquals(5, solo.lastSent(AppendEntriesReply.class).term());
-        assertTrue(solo.lastSent(AppendEntriesReply.class).rejected());
-        assertEquals(0, solo.raft.leader());
+    void staleAppend_isRejectedWithCurrentTerm() {
+        var node = SingleNodeFixture.inTerm(5).receive(new Message.AppendEntries(2, 1, 4, EntryId.ZERO, List.of(), 0));
+        assertEquals(5, node.lastSent(AppendEntriesResponse.class).term());
+        assertTrue(node.lastSent(AppendEntriesResponse.class).rejected());
+        assertEquals(0, node.raft.leader());
     }
 
     @Test
     void staleVoteRequest_isDenied() {
-        var solo = SingleNodeFixture.inTerm(5).receive(requestVote(2, 4, id(4, 9)));
-        assertFalse(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(5, solo.lastSent(RequestVoteReply.class).term());
+        var node = SingleNodeFixture.inTerm(5).receive(requestVote(2, 4, id(4, 9)));
+        assertFalse(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(5, node.lastSent(RequestVoteResponse.class).term());
     }
 
     // §5.1: current terms are exchanged whenever servers communicate; late answers change nothing.
     @Test
-    void staleReply_isIgnored() {
-        var solo = SingleNodeFixture.leader().receive(new AppendEntriesReply(2, 1, 0, 77, false, EntryId.ZERO));
-        assertTrue(solo.seen(Effect.class).isEmpty());
+    void staleResponse_isIgnored() {
+        var node = SingleNodeFixture.leader().receive(new AppendEntriesResponse(2, 1, 0, 77, false, EntryId.ZERO));
+        assertTrue(node.seen(Effect.class).isEmpty());
     }
 
     // §5.2: when servers start up, they begin as followers.
@@ -70,139 +70,139 @@ class ElectionTest {
     // §5.2: a server remains follower as long as it receives valid RPCs from a leader.
     @Test
     void heartbeatsKeepComing_staysFollower() {
-        var solo = SingleNodeFixture.inTerm(1);
+        var node = SingleNodeFixture.inTerm(1);
         for (int i = 0; i < 20; i++) {
-            assertEquals(RoleName.FOLLOWER, solo.tick(9).raft.role());
-            solo.receive(solo.heartbeat(0));
+            assertEquals(RoleName.FOLLOWER, node.tick(9).raft.role());
+            node.receive(node.heartbeat(0));
         }
     }
 
     // §5.2: leaders send periodic heartbeats to all followers.
     @Test
     void leaderTick_sendsHeartbeatsToAll() {
-        var solo = SingleNodeFixture.leader().tick(1);
-        assertEquals(2, solo.sent(Message.Heartbeat.class).size());
+        var node = SingleNodeFixture.leader().tick(1);
+        assertEquals(2, node.sent(Message.Heartbeat.class).size());
     }
 
     // §5.2: a follower that receives no communication over the election timeout begins an election.
     @Test
     void silenceForElectionTimeout_campaigns() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .tick(9);
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(RoleName.CANDIDATE, solo.tick(10).raft.role());
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(RoleName.CANDIDATE, node.tick(10).raft.role());
     }
 
     // §5.2: to begin an election, a follower increments its term, votes for itself and asks the others.
     @Test
-    void electionBegins_termRaisedOwnVoteAndRequests() {
-        var solo = SingleNodeFixture.of(
+    void electionStarts_incrementsTermAndRequestsVotes() {
+        var node = SingleNodeFixture.of(
                         SingleNodeFixture.THREE, new HardState(4, 2, 0), SingleNodeFixture::noPreVote, 1, 4)
                 .on(new Event.Campaign());
         assertEquals(
-                new HardState(5, 1, 0), solo.seen(Effect.Persist.class).get(0).hardState());
+                new HardState(5, 1, 0), node.seen(Effect.Persist.class).get(0).hardState());
         assertEquals(
                 List.of(
                         new RequestVote(1, 2, 5, id(4, 2), false, false),
                         new RequestVote(1, 3, 5, id(4, 2), false, false)),
-                solo.sent(RequestVote.class));
+                node.sent(RequestVote.class));
     }
 
     // §5.2: a candidate wins if it receives votes from a majority in the same term.
     @Test
-    void majorityOfVotes_wins_andOnlyOfTheVoters() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
+    void majorityOfVoters_winsElection() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        solo.receive(new RequestVoteReply(9, 1, 1, false, true)); // not a member
-        assertEquals(RoleName.CANDIDATE, solo.raft.role());
-        solo.receive(new RequestVoteReply(3, 1, 1, false, true));
-        assertEquals(RoleName.LEADER, solo.raft.role());
+        node.receive(new RequestVoteResponse(9, 1, 1, false, true)); // not a member
+        assertEquals(RoleName.CANDIDATE, node.raft.role());
+        node.receive(new RequestVoteResponse(3, 1, 1, false, true));
+        assertEquals(RoleName.LEADER, node.raft.role());
     }
 
     // §5.2: once a candidate wins, it sends heartbeat messages to all to establish its authority (here: its first
     // entry, §8).
     @Test
-    void elected_tellsAllAtOnce() {
-        var solo = SingleNodeFixture.inTerm(0).elect();
-        assertEquals(2, solo.sent(Message.AppendEntries.class).size());
-        assertEquals(1, solo.lastSent(Message.AppendEntries.class).entries().size());
+    void elected_sendsAppendToAllPeers() {
+        var node = SingleNodeFixture.inTerm(0).elect();
+        assertEquals(2, node.sent(Message.AppendEntries.class).size());
+        assertEquals(1, node.lastSent(Message.AppendEntries.class).entries().size());
     }
 
     // §5.2: each server votes for at most one candidate in a given term, first come first served.
     @Test
-    void secondCandidateOfTerm_isDenied_firstMayAskAgain() {
-        var solo = SingleNodeFixture.inTerm(1).receive(requestVote(2, 2, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
-        solo.receive(requestVote(3, 2, EntryId.ZERO));
-        assertFalse(solo.lastSent(RequestVoteReply.class).granted());
-        solo.receive(requestVote(2, 2, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
+    void alreadyVotedInTerm_grantsOnlySameCandidate() {
+        var node = SingleNodeFixture.inTerm(1).receive(requestVote(2, 2, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
+        node.receive(requestVote(3, 2, EntryId.ZERO));
+        assertFalse(node.lastSent(RequestVoteResponse.class).granted());
+        node.receive(requestVote(2, 2, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
     @Test
     void voteBeforeCrash_stillBinds() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(2, 2, 0), UnaryOperator.identity());
-        solo.receive(requestVote(3, 2, EntryId.ZERO));
-        assertFalse(solo.lastSent(RequestVoteReply.class).granted());
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(2, 2, 0), UnaryOperator.identity());
+        node.receive(requestVote(3, 2, EntryId.ZERO));
+        assertFalse(node.lastSent(RequestVoteResponse.class).granted());
     }
 
     // §5.2: AppendEntries of a leader whose term is at least as large: the candidate returns to follower.
     @Test
     void candidateHearsLeaderOfItsTerm_follows() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        solo.receive(solo.append(EntryId.ZERO, 0, 1));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(2, solo.raft.leader());
-        assertEquals(id(1, 1), solo.raft.lastEntry());
+        node.receive(node.append(EntryId.ZERO, 0, 1));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(2, node.raft.leader());
+        assertEquals(id(1, 1), node.raft.lastEntry());
     }
 
     // §5.2: if the term in the RPC is smaller, the candidate rejects it and continues in candidate state.
     @Test
-    void candidateHearsOldLeader_goesOn() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(4, 0, 0), SingleNodeFixture::noPreVote)
+    void candidateHearsOldLeader_staysCandidate() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(4, 0, 0), SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        solo.receive(new Message.Heartbeat(2, 1, 4, 0, 0));
-        assertEquals(RoleName.CANDIDATE, solo.raft.role());
+        node.receive(new Message.Heartbeat(2, 1, 4, 0, 0));
+        assertEquals(RoleName.CANDIDATE, node.raft.role());
     }
 
     // §5.2: with a split vote each candidate will time out and start a new election in a later term.
     @Test
     void splitVote_newElectionInLaterTerm() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        solo.tick(9);
-        assertEquals(1, solo.raft.currentTerm());
-        assertEquals(2, solo.tick(10).raft.currentTerm());
+        node.tick(9);
+        assertEquals(1, node.raft.currentTerm());
+        assertEquals(2, node.tick(10).raft.currentTerm());
     }
 
     // Not in the paper: a denial shows that the vote is split. Then the next attempt comes early.
     @Test
-    void voteDenied_nextTurnWithinHalfAnElectionTimeout() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
+    void voteDenied_retriesWithinHalfAnElectionTimeout() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote)
                 .on(new Event.Campaign());
-        solo.receive(new RequestVoteReply(2, 1, 1, false, false)).tick(5);
-        assertEquals(2, solo.raft.currentTerm());
-        assertEquals(RoleName.CANDIDATE, solo.raft.role());
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false)).tick(5);
+        assertEquals(2, node.raft.currentTerm());
+        assertEquals(RoleName.CANDIDATE, node.raft.role());
     }
 
     // §5.1: servers retry RPCs if they do not receive a response in a timely manner.
     @Test
-    void voteUnanswered_isAskedAgain_onceTheOwnIsDurable() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote);
-        solo.holdDisk();
-        solo.on(new Event.Campaign()).tick(1);
-        assertTrue(solo.sent(RequestVote.class).isEmpty());
-        solo.write();
-        assertEquals(2, solo.sent(RequestVote.class).size());
-        solo.receive(new RequestVoteReply(2, 1, 1, false, false)).forget();
-        solo.tick(1);
-        assertEquals(List.of(new RequestVote(1, 3, 1, EntryId.ZERO, false, false)), solo.sent(RequestVote.class));
+    void voteResponseMissing_retriesOnceSelfVoteIsDurable() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, HardState.ZERO, SingleNodeFixture::noPreVote);
+        node.holdDisk();
+        node.on(new Event.Campaign()).tick(1);
+        assertTrue(node.sent(RequestVote.class).isEmpty());
+        node.write();
+        assertEquals(2, node.sent(RequestVote.class).size());
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false)).clearRecorded();
+        node.tick(1);
+        assertEquals(List.of(new RequestVote(1, 3, 1, EntryId.ZERO, false, false)), node.sent(RequestVote.class));
     }
 
     // §5.2: election timeouts are chosen randomly from a fixed interval.
     @Test
-    void electionTimeouts_differ_withinOnceAndTwiceTheBase() {
+    void differentSeeds_electionTimeoutsVaryWithinRange() {
         Set<Integer> seen = new HashSet<>();
         for (long id = 1; id <= 30; id++) {
             var group = TestGroup.of(1, 2, 3);
@@ -221,9 +221,9 @@ class ElectionTest {
 
     // Figure 3, Election Safety: at most one leader can be elected in a given term.
     @Test
-    void twoLeadersInOneTerm_breaksAPromise() {
-        var solo = SingleNodeFixture.leader();
-        assertThrows(Invariant.Broken.class, () -> solo.receive(solo.append(EntryId.ZERO, 0)));
+    void twoLeadersInOneTerm_violatesInvariant() {
+        var node = SingleNodeFixture.leader();
+        assertThrows(Invariant.ViolationError.class, () -> node.receive(node.append(EntryId.ZERO, 0)));
     }
 
     // §5.4.1: the voter denies its vote if its own log is more up-to-date: later last term, then longer.
@@ -239,166 +239,167 @@ class ElectionTest {
     private static boolean voteFor(EntryId last) {
         return SingleNodeFixture.inTerm(3, 1, 2)
                 .receive(requestVote(2, 4, last))
-                .lastSent(RequestVoteReply.class)
+                .lastSent(RequestVoteResponse.class)
                 .granted();
     }
 
     // §6: servers disregard RequestVote when they believe a current leader exists, within the minimum election timeout.
     @Test
-    void leaderHeardLately_voteRequestChangesNeitherTermNorVote() {
-        var solo = SingleNodeFixture.inTerm(1);
-        solo.receive(solo.heartbeat(0)).tick(9).receive(requestVote(3, 7, id(5, 5)));
-        assertEquals(1, solo.raft.currentTerm());
-        assertTrue(solo.sent(RequestVoteReply.class).isEmpty());
-        solo.tick(1).receive(requestVote(3, 7, id(5, 5)));
-        assertEquals(7, solo.raft.currentTerm());
+    void recentLeaderContact_voteRequestIsIgnored() {
+        var node = SingleNodeFixture.inTerm(1);
+        node.receive(node.heartbeat(0)).tick(9).receive(requestVote(3, 7, id(5, 5)));
+        assertEquals(1, node.raft.currentTerm());
+        assertTrue(node.sent(RequestVoteResponse.class).isEmpty());
+        node.tick(1).receive(requestVote(3, 7, id(5, 5)));
+        assertEquals(7, node.raft.currentTerm());
     }
 
     // Thesis §4.2.3: unless the leader itself asked for the election (leadership transfer).
     @Test
-    void leaderHeardLately_transferVote_isGiven() {
-        var solo = SingleNodeFixture.inTerm(1);
-        solo.receive(solo.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
+    void recentLeaderContact_transferVoteIsGranted() {
+        var node = SingleNodeFixture.inTerm(1);
+        node.receive(node.heartbeat(0)).receive(new RequestVote(3, 1, 2, EntryId.ZERO, false, true));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
     // Thesis §9.6: a candidate first asks whether it could win, and raises its term only if a majority says yes.
     @Test
-    void timeout_withPreVote_asksWithoutChangingTerm() {
-        var solo = SingleNodeFixture.inTerm(4).tick(19);
-        assertEquals(RoleName.PRE_CANDIDATE, solo.raft.role());
-        assertEquals(4, solo.raft.currentTerm());
-        assertTrue(solo.lastSent(RequestVote.class).preVote());
-        assertEquals(5, solo.lastSent(RequestVote.class).term());
-        assertTrue(solo.seen(Effect.Persist.class).isEmpty());
-        solo.receive(new RequestVoteReply(3, 1, 5, true, true));
-        assertEquals(RoleName.CANDIDATE, solo.raft.role());
-        assertEquals(5, solo.raft.currentTerm());
+    void timeoutWithPreVote_keepsTermUntilPreVoteIsWon() {
+        var node = SingleNodeFixture.inTerm(4).tick(19);
+        assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
+        assertEquals(4, node.raft.currentTerm());
+        assertTrue(node.lastSent(RequestVote.class).preVote());
+        assertEquals(5, node.lastSent(RequestVote.class).term());
+        assertTrue(node.seen(Effect.Persist.class).isEmpty());
+        node.receive(new RequestVoteResponse(3, 1, 5, true, true));
+        assertEquals(RoleName.CANDIDATE, node.raft.role());
+        assertEquals(5, node.raft.currentTerm());
     }
 
     // Not in the paper: a voter that still hears the old leader does not answer, but may soon hear it no longer.
     @Test
-    void preVoteUnanswered_isAskedAgain() {
-        var solo = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        solo.receive(new RequestVoteReply(2, 1, 4, true, false)).forget();
-        solo.tick(1);
-        assertEquals(List.of(new RequestVote(1, 3, 5, EntryId.ZERO, true, false)), solo.sent(RequestVote.class));
+    void preVoteResponseMissing_requestIsRetried() {
+        var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
+        node.receive(new RequestVoteResponse(2, 1, 4, true, false)).clearRecorded();
+        node.tick(1);
+        assertEquals(List.of(new RequestVote(1, 3, 5, EntryId.ZERO, true, false)), node.sent(RequestVote.class));
     }
 
     @Test
     void preVoteDeniedByMajority_staysInTerm() {
-        var solo = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        solo.receive(new RequestVoteReply(2, 1, 4, true, false)).receive(new RequestVoteReply(3, 1, 4, true, false));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(4, solo.raft.currentTerm());
+        var node = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
+        node.receive(new RequestVoteResponse(2, 1, 4, true, false))
+                .receive(new RequestVoteResponse(3, 1, 4, true, false));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(4, node.raft.currentTerm());
     }
 
     // Thesis §9.6: a server grants a pre-vote if it would vote: the log is up-to-date and no leader was heard lately.
     @Test
-    void preVoteAsked_changesNothing_andBindsNobody() {
-        var solo =
+    void preVoteRequest_changesNeitherTermNorVote() {
+        var node =
                 SingleNodeFixture.inTerm(4).receive(preVote(2, 5, EntryId.ZERO)).receive(preVote(3, 5, EntryId.ZERO));
         assertEquals(
                 List.of(true, true),
-                solo.sent(RequestVoteReply.class).stream()
-                        .map(RequestVoteReply::granted)
+                node.sent(RequestVoteResponse.class).stream()
+                        .map(RequestVoteResponse::granted)
                         .toList());
-        assertEquals(4, solo.raft.currentTerm());
-        assertTrue(solo.seen(Effect.Persist.class).isEmpty());
-        solo.receive(solo.heartbeat(0)).forget();
-        solo.receive(preVote(3, 5, EntryId.ZERO));
-        assertTrue(solo.sent(RequestVoteReply.class).isEmpty());
+        assertEquals(4, node.raft.currentTerm());
+        assertTrue(node.seen(Effect.Persist.class).isEmpty());
+        node.receive(node.heartbeat(0)).clearRecorded();
+        node.receive(preVote(3, 5, EntryId.ZERO));
+        assertTrue(node.sent(RequestVoteResponse.class).isEmpty());
     }
 
     // Not in the paper: two members that ask at the same moment would both win the pre-vote, and then split the
     // votes of a term.
     @Test
-    void preVoteGrantedToAHigherId_endsTheOwnAttempt() {
-        var solo = SingleNodeFixture.inTerm(4).tick(19).receive(preVote(3, 5, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(4, solo.raft.currentTerm());
-        solo.receive(new RequestVoteReply(3, 1, 5, true, true));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
+    void preVoteGrantedToHigherId_abortsCampaign() {
+        var node = SingleNodeFixture.inTerm(4).tick(19).receive(preVote(3, 5, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(4, node.raft.currentTerm());
+        node.receive(new RequestVoteResponse(3, 1, 5, true, true));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
     }
 
     @Test
-    void preVoteRefusedToAHigherId_leavesTheOwnAttempt() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(4, 0, 0), config -> config, 1, 4)
+    void preVoteDeniedToHigherId_continuesCampaign() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(4, 0, 0), config -> config, 1, 4)
                 .tick(19);
-        assertEquals(RoleName.PRE_CANDIDATE, solo.raft.role());
-        solo.receive(preVote(3, 5, new EntryId(1, 3)));
-        assertFalse(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(RoleName.PRE_CANDIDATE, solo.raft.role());
+        assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
+        node.receive(preVote(3, 5, new EntryId(1, 3)));
+        assertFalse(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(RoleName.PRE_CANDIDATE, node.raft.role());
     }
 
     // Thesis §6.2: a leader steps down if an election timeout elapses without a successful round of heartbeats.
     @Test
     void leaderHearsNoMajority_stepsDown() {
-        var solo = SingleNodeFixture.leader().tick(10);
-        assertEquals(RoleName.LEADER, solo.raft.role()); // heard member 2 in this period
-        assertEquals(RoleName.FOLLOWER, solo.tick(10).raft.role());
-        assertEquals(1, solo.raft.currentTerm());
+        var node = SingleNodeFixture.leader().tick(10);
+        assertEquals(RoleName.LEADER, node.raft.role()); // heard member 2 in this period
+        assertEquals(RoleName.FOLLOWER, node.tick(10).raft.role());
+        assertEquals(1, node.raft.currentTerm());
     }
 
     // Faults.md 17: members that still hear the leader would otherwise wait for an election timeout.
     @Test
-    void leaderThatIsCutOff_asksTheMostAdvancedToCampaignAtOnce() {
-        var solo = SingleNodeFixture.leader().propose("x");
-        solo.receive(solo.holds(3, 2)).tick(20);
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(List.of(new Message.TimeoutNow(1, 3, 1)), solo.sent(Message.TimeoutNow.class));
+    void leaderLosesQuorum_sendsTimeoutNowToMostAdvancedVoter() {
+        var node = SingleNodeFixture.leader().propose("x");
+        node.receive(node.ack(3, 2)).tick(20);
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(List.of(new Message.TimeoutNow(1, 3, 1)), node.sent(Message.TimeoutNow.class));
     }
 
     // Two members that campaign in one term would split the votes.
     @Test
-    void leaderThatIsCutOff_whileItHandsOver_asksWhomItHandsOverTo() {
-        var solo = SingleNodeFixture.leader().propose("x");
-        solo.receive(solo.holds(2, 2)).receive(solo.holds(3, 2)).tick(15);
-        solo.on(new Event.TransferLeadership(3)).tick(5);
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
+    void leaderLosesQuorumDuringTransfer_sendsTimeoutNowToTransferee() {
+        var node = SingleNodeFixture.leader().propose("x");
+        node.receive(node.ack(2, 2)).receive(node.ack(3, 2)).tick(15);
+        node.on(new Event.TransferLeadership(3)).tick(5);
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
         assertEquals(
                 List.of(3L),
-                solo.sent(Message.TimeoutNow.class).stream()
+                node.sent(Message.TimeoutNow.class).stream()
                         .map(Message::to)
                         .distinct()
                         .toList());
     }
 
     @Test
-    void leaderHearsMajority_goesOn() {
-        var solo = SingleNodeFixture.leader();
+    void leaderHearsMajority_staysLeader() {
+        var node = SingleNodeFixture.leader();
         for (int i = 0; i < 50; i++) {
-            solo.tick(1).receive(new Message.HeartbeatReply(3, 1, 1, 0));
+            node.tick(1).receive(new Message.HeartbeatResponse(3, 1, 1, 0));
         }
-        assertEquals(RoleName.LEADER, solo.raft.role());
+        assertEquals(RoleName.LEADER, node.raft.role());
     }
 
     // Thesis §4.2.1: a learner is not counted in majorities and does not campaign.
     @Test
     void learner_neverCampaigns() {
-        var solo = SingleNodeFixture.of(
+        var node = SingleNodeFixture.of(
                 Membership.of(Set.of(2L, 3L), Set.of(1L)), HardState.ZERO, UnaryOperator.identity());
-        solo.tick(100).on(new Event.Campaign()).receive(new Message.TimeoutNow(2, 1, 0));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(0, solo.raft.currentTerm());
+        node.tick(100).on(new Event.Campaign()).receive(new Message.TimeoutNow(2, 1, 0));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(0, node.raft.currentTerm());
     }
 
     // A learner may have been promoted without knowing it yet. So it answers requests for votes (§5.2).
     @Test
     void learner_votes() {
-        var solo = SingleNodeFixture.of(
+        var node = SingleNodeFixture.of(
                 Membership.of(Set.of(2L, 3L), Set.of(1L)), HardState.ZERO, UnaryOperator.identity());
-        solo.receive(requestVote(2, 1, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
+        node.receive(requestVote(2, 1, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
     }
 
     // A stale heartbeat is answered (§5.1). Otherwise a leader and a follower
     // with a later term would ignore each other for ever.
     @Test
-    void staleHeartbeat_isAnsweredWithTheTerm() {
-        var solo = SingleNodeFixture.inTerm(5).receive(new Message.Heartbeat(2, 1, 4, 0, 0));
-        assertEquals(5, solo.lastSent(AppendEntriesReply.class).term());
-        assertNotEquals(2, solo.raft.leader());
+    void staleHeartbeat_respondsWithCurrentTerm() {
+        var node = SingleNodeFixture.inTerm(5).receive(new Message.Heartbeat(2, 1, 4, 0, 0));
+        assertEquals(5, node.lastSent(AppendEntriesResponse.class).term());
+        assertNotEquals(2, node.raft.leader());
     }
 }

@@ -18,7 +18,7 @@ class InvariantListTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|[^|]+\\| raft \\|$");
 
     @Test
-    void everyPromiseOfTheRules_isListed_andEveryListedOneIsChecked() throws IOException {
+    void documentedInvariants_matchCheckedInvariants() throws IOException {
         Set<String> checked = new TreeSet<>();
         try (var files = Files.walk(Path.of("src/main/java/io/actd/raft"))) {
             for (Path file : files.filter(f -> f.toString().endsWith(".java")).toList()) {

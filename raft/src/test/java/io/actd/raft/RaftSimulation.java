@@ -26,7 +26,7 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     /** More messages than a healthy group ever sends between two writes. */
-    private static final int MOST_MESSAGES = 100_000;
+    private static final int MAX_MESSAGES = 100_000;
 
     private final Random random;
     private final Map<Long, TestNode> nodes = new TreeMap<>();
@@ -35,23 +35,23 @@ final class RaftSimulation implements TestNode.Environment {
     private final Map<Long, TestStateMachine> received = new HashMap<>();
     private final Set<Long> down = new HashSet<>();
     private final Set<Long> isolated = new HashSet<>();
-    private final Set<Link> heldUp = new HashSet<>(); // messages on these links arrive later
+    private final Set<Link> delayedLinks = new HashSet<>(); // messages on these links arrive later
     private final List<Message> late = new ArrayList<>();
     private final Set<Long> slowDisks = new HashSet<>();
     private final Set<Long> slowStores = new HashSet<>();
     private final Map<Long, List<Long>> openReads = new HashMap<>();
-    private final SafetyChecker promises = new SafetyChecker();
+    private final SafetyChecker checker = new SafetyChecker();
     private final int lossPercent;
-    private final int chaosPerMille;
-    private boolean calm;
+    private final int faultsPerMille;
+    private boolean healed;
     private boolean becameLeader;
-    private long nextWord;
+    private long nextCommand;
     private long nextRead = 1;
 
     RaftSimulation(long seed, int voters) {
         random = new Random(seed);
         lossPercent = random.nextInt(4) * 5;
-        chaosPerMille = 1 + random.nextInt(15);
+        faultsPerMille = 1 + random.nextInt(15);
         boolean preVote = random.nextBoolean();
         boolean checkQuorum = random.nextBoolean();
         var membership = Membership.of(LongStream.rangeClosed(1, voters).boxed().collect(Collectors.toSet()), Set.of());
@@ -59,7 +59,7 @@ final class RaftSimulation implements TestNode.Environment {
             var config = new RaftConfig(id, 10, 1, preVote, checkQuorum, 3, 300, 120, 1500);
             TestNode node = new TestNode(config, new TestDisk(), membership, random.nextLong(), this);
             nodes.put(id, node);
-            promises.started(node);
+            checker.started(node);
         }
     }
 
@@ -70,19 +70,19 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     private void step() {
-        int dice = random.nextInt(1000);
-        if (dice < chaosPerMille) {
-            chaos();
-        } else if (dice < 500) {
+        int roll = random.nextInt(1000);
+        if (roll < faultsPerMille) {
+            injectFault();
+        } else if (roll < 500) {
             deliver();
-        } else if (dice < 620) {
+        } else if (roll < 620) {
             on(anyUp(), new Event.Tick());
-        } else if (dice < 830) {
+        } else if (roll < 830) {
             TestNode node = anyUp();
             if (node.hasWrites() && !slowDisks.contains(node.id())) {
                 node.write();
             }
-        } else if (dice < 950) {
+        } else if (roll < 950) {
             TestNode node = anyUp();
             if (node.hasToApply() && !slowStores.contains(node.id())) {
                 node.apply();
@@ -125,10 +125,10 @@ final class RaftSimulation implements TestNode.Environment {
         }
         // Mostly in order, sometimes out of order.
         int position = random.nextInt(4) == 0 ? random.nextInt(network.size()) : 0;
-        boolean lost = !calm && random.nextInt(100) < lossPercent;
-        boolean doubled = !calm && random.nextInt(100) < lossPercent;
-        Message message = doubled ? network.get(position) : network.remove(position);
-        if (heldUp.contains(Link.of(message))) {
+        boolean lost = !healed && random.nextInt(100) < lossPercent;
+        boolean duplicated = !healed && random.nextInt(100) < lossPercent;
+        Message message = duplicated ? network.get(position) : network.remove(position);
+        if (delayedLinks.contains(Link.of(message))) {
             late.add(message);
             return;
         }
@@ -142,8 +142,8 @@ final class RaftSimulation implements TestNode.Environment {
     private void client() {
         TestNode node = leaderOrAny();
         switch (random.nextInt(8)) {
-            case 0, 1, 2 -> node.propose("w" + nextWord++, "w" + nextWord++);
-            case 3 -> node.propose("w" + nextWord++);
+            case 0, 1, 2 -> node.propose("w" + nextCommand++, "w" + nextCommand++);
+            case 3 -> node.propose("w" + nextCommand++);
             case 4, 5, 6 -> read(node);
             default -> {
                 if (node.raft().commitIndex() > 0) {
@@ -158,12 +158,12 @@ final class RaftSimulation implements TestNode.Environment {
 
     private void read(TestNode node) {
         long id = nextRead++;
-        promises.readAsked(id);
+        checker.onReadRequested(id);
         openReads.computeIfAbsent(node.id(), any -> new ArrayList<>()).add(id);
         on(node, new Event.ReadIndex(id));
     }
 
-    private void chaos() {
+    private void injectFault() {
         switch (random.nextInt(14)) {
             case 0, 1 -> crash(any());
             case 2, 3 -> {
@@ -177,12 +177,12 @@ final class RaftSimulation implements TestNode.Environment {
             case 8, 11, 12 -> leaderOrAny().proposeChange(anyChange());
             case 9 -> on(leaderOrAny(), new Event.TransferLeadership(random.nextInt(nodes.size() + 1)));
             case 10 -> on(leaderOrAny(), new Event.PeerUnreachable(any().id()));
-            default -> endTransfer();
+            default -> finishSnapshotTransfer();
         }
         if (random.nextBoolean()) {
-            endTransfer();
+            finishSnapshotTransfer();
         }
-        lag();
+        changeDelays();
     }
 
     /** Isolates one member, or splits the group in two. */
@@ -195,14 +195,14 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     /** Makes a link, a disk or a store slow, or fast again. */
-    private void lag() {
+    private void changeDelays() {
         switch (random.nextInt(12)) {
-            case 0 -> heldUp.add(new Link(any().id(), any().id()));
+            case 0 -> delayedLinks.add(new Link(any().id(), any().id()));
             case 1 -> {
                 TestNode deaf = leaderOrAny();
-                nodes.keySet().forEach(from -> heldUp.add(new Link(from, deaf.id())));
+                nodes.keySet().forEach(from -> delayedLinks.add(new Link(from, deaf.id())));
             }
-            case 2, 3, 4 -> hurry();
+            case 2, 3, 4 -> releaseDelayed();
             case 5 -> slowDisks.add(any().id());
             case 6 -> slowDisks.clear();
             case 7, 8 -> slowStores.add(any().id());
@@ -212,8 +212,8 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     /** Messages that were held up arrive next. */
-    private void hurry() {
-        heldUp.clear();
+    private void releaseDelayed() {
+        delayedLinks.clear();
         network.addAll(0, late);
         late.clear();
     }
@@ -223,22 +223,22 @@ final class RaftSimulation implements TestNode.Environment {
         return kind + " " + any().id();
     }
 
-    private void endTransfer() {
+    private void finishSnapshotTransfer() {
         if (transfers.isEmpty()) {
             return;
         }
         Transfer transfer = transfers.remove(random.nextInt(transfers.size()));
-        boolean delivered = calm || random.nextInt(3) > 0;
+        boolean delivered = healed || random.nextInt(3) > 0;
         if (delivered) {
             received.put(transfer.to(), transfer.store());
         }
         on(
                 node(transfer.from()),
-                new Event.SnapshotSent(transfer.to(), transfer.store().mark(), delivered));
+                new Event.SnapshotSent(transfer.to(), transfer.store().snapshot(), delivered));
     }
 
     private void crash(TestNode node) {
-        promises.readsForgotten(openReads.getOrDefault(node.id(), List.of()));
+        checker.onReadsLost(openReads.getOrDefault(node.id(), List.of()));
         openReads.remove(node.id());
         if (random.nextBoolean()) {
             received.remove(node.id());
@@ -250,7 +250,7 @@ final class RaftSimulation implements TestNode.Environment {
         }
         node.restart(random.nextLong(), random.nextBoolean());
         down.remove(node.id());
-        promises.started(node);
+        checker.started(node);
     }
 
     private void on(TestNode node, Event event) {
@@ -263,14 +263,14 @@ final class RaftSimulation implements TestNode.Environment {
      * Heals all faults. Then the group must elect a leader and commit a new entry, and every member must get all
      * entries.
      */
-    void calmDown() {
-        calm = true;
-        hurry();
+    void healAndConverge() {
+        healed = true;
+        releaseDelayed();
         slowDisks.clear();
         slowStores.clear();
         isolated.clear();
         down.clear();
-        nextWord++;
+        nextCommand++;
         for (int round = 0; round < 400; round++) {
             nodes.values().forEach(node -> on(node, new Event.Tick()));
             settle();
@@ -296,12 +296,12 @@ final class RaftSimulation implements TestNode.Environment {
         while (moved) {
             moved = !network.isEmpty() || !transfers.isEmpty();
             for (int delivered = 0; !network.isEmpty(); delivered++) {
-                if (delivered > MOST_MESSAGES) {
+                if (delivered > MAX_MESSAGES) {
                     throw new AssertionError("messages beget messages without end: " + network.get(0));
                 }
                 deliver();
             }
-            endTransfer();
+            finishSnapshotTransfer();
             for (TestNode node : nodes.values()) {
                 while (node.hasWrites()) {
                     node.write();
@@ -331,20 +331,20 @@ final class RaftSimulation implements TestNode.Environment {
     }
 
     long committed() {
-        return promises.highestCommit();
+        return checker.highestCommit();
     }
 
     // ---- environment
 
     @Override
     public void send(Message message) {
-        promises.sent(node(message.from()), message);
+        checker.sent(node(message.from()), message);
         network.add(message);
     }
 
     @Override
     public void effect(TestNode node, Event event, Effect effect) {
-        promises.effect(node, effect);
+        checker.effect(node, effect);
         if (effect instanceof Effect.SendSnapshot send) {
             transfers.add(new Transfer(node.id(), send.peer(), node.store().copy()));
         }
@@ -360,13 +360,13 @@ final class RaftSimulation implements TestNode.Environment {
 
     @Override
     public void after(TestNode node, Event event) {
-        promises.afterEvent(node, event, becameLeader);
+        checker.afterEvent(node, event, becameLeader);
         becameLeader = false;
     }
 
     @Override
-    public @Nullable TestStateMachine received(TestNode node, SnapshotMetadata mark) {
+    public @Nullable TestStateMachine received(TestNode node, SnapshotMetadata snapshot) {
         TestStateMachine store = received.get(node.id());
-        return store != null && store.mark().id().equals(mark.id()) ? store : null;
+        return store != null && store.snapshot().id().equals(snapshot.id()) ? store : null;
     }
 }

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
  */
 class RaftSimulationTest {
     @Test
-    void threeVoters_hostileWorld_keepAllPromises() {
+    void threeVotersWithRandomFaults_keepAllInvariants() {
         run(3);
     }
 
     @Test
-    void fiveVoters_hostileWorld_keepAllPromises() {
+    void fiveVotersWithRandomFaults_keepAllInvariants() {
         run(5);
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * members put out: effects, messages and disks.
  */
 final class SafetyChecker {
-    private record Placed(EntryId previous, Entry entry) {}
+    private record AppendedEntry(EntryId previous, Entry entry) {}
 
     private record Committed(Entry entry, long inTerm) {}
 
@@ -40,16 +40,16 @@ final class SafetyChecker {
     }
 
     private final Map<Long, Long> leaderOfTerm = new HashMap<>();
-    private final Map<EntryId, Placed> everAppended = new HashMap<>();
+    private final Map<EntryId, AppendedEntry> everAppended = new HashMap<>();
     private final List<Committed> committed = new ArrayList<>();
     private final Map<Ballot, Long> votes = new HashMap<>();
     private final Map<Long, Log> logs = new TreeMap<>();
     private final Map<Long, Long> readFloor = new HashMap<>();
     private long highestCommit;
 
-    private static void require(boolean condition, String promise, Object... values) {
+    private static void require(boolean condition, String property, Object... values) {
         if (!condition) {
-            throw new AssertionError(promise + " " + List.of(values));
+            throw new AssertionError(property + " " + List.of(values));
         }
     }
 
@@ -64,7 +64,7 @@ final class SafetyChecker {
     /** The member was started, for the first time or after a crash. */
     void started(TestNode node) {
         Log log = log(node.id());
-        log.start = node.disk().mark().id();
+        log.start = node.disk().snapshot().id();
         log.entries.clear();
         log.entries.addAll(node.disk().entries());
         require(node.raft().currentTerm() == node.disk().hardState().currentTerm(), "term survives", node.id());
@@ -77,13 +77,13 @@ final class SafetyChecker {
     void sent(TestNode from, Message message) {
         HardState onDisk = from.disk().hardState();
         boolean preVoting = (message instanceof Message.RequestVote request && request.preVote())
-                || (message instanceof Message.RequestVoteReply reply && reply.preVote());
+                || (message instanceof Message.RequestVoteResponse response && response.preVote());
         require(preVoting || message.term() <= onDisk.currentTerm(), "term durable before sent", message, onDisk);
-        if (message instanceof Message.RequestVoteReply reply && reply.granted() && !reply.preVote()) {
-            Long before = votes.putIfAbsent(new Ballot(reply.from(), reply.term()), reply.to());
-            require(before == null || before == reply.to(), "one vote per term", message);
+        if (message instanceof Message.RequestVoteResponse response && response.granted() && !response.preVote()) {
+            Long before = votes.putIfAbsent(new Ballot(response.from(), response.term()), response.to());
+            require(before == null || before == response.to(), "one vote per term", message);
             require(
-                    onDisk.currentTerm() > reply.term() || onDisk.votedFor() == reply.to(),
+                    onDisk.currentTerm() > response.term() || onDisk.votedFor() == response.to(),
                     "vote durable before sent",
                     message);
         }
@@ -91,11 +91,11 @@ final class SafetyChecker {
             Long before = votes.putIfAbsent(new Ballot(request.from(), request.term()), request.from());
             require(before == null || before == request.from(), "one vote per term", message);
         }
-        if (message instanceof Message.AppendEntriesReply reply && !reply.rejected()) {
+        if (message instanceof Message.AppendEntriesResponse response && !response.rejected()) {
             List<Entry> entries = from.disk().entries();
-            long durable = from.disk().mark().index() + entries.size();
-            require(reply.matchIndex() <= durable, "entries durable before acknowledged", message, durable);
-            acknowledged(from, reply);
+            long durable = from.disk().snapshot().index() + entries.size();
+            require(response.matchIndex() <= durable, "entries durable before acknowledged", message, durable);
+            acknowledged(from, response);
         }
         if (message instanceof Message.AppendEntries append) {
             Long leader = leaderOfTerm.get(append.term());
@@ -106,13 +106,13 @@ final class SafetyChecker {
     /**
      * §5.3: an entry that a follower acknowledges is the same in the leader's log, as long as both are in that term.
      */
-    private void acknowledged(TestNode from, Message.AppendEntriesReply reply) {
-        Log leaders = log(leaderOfTerm.getOrDefault(reply.term(), from.id()));
-        long position = reply.matchIndex() - from.disk().mark().index();
-        boolean both = from.raft().currentTerm() == reply.term() && leaders.currentTerm == reply.term();
-        if (both && position > 0 && leaders.has(reply.matchIndex())) {
+    private void acknowledged(TestNode from, Message.AppendEntriesResponse response) {
+        Log leaders = log(leaderOfTerm.getOrDefault(response.term(), from.id()));
+        long position = response.matchIndex() - from.disk().snapshot().index();
+        boolean both = from.raft().currentTerm() == response.term() && leaders.currentTerm == response.term();
+        if (both && position > 0 && leaders.has(response.matchIndex())) {
             EntryId held = from.disk().entries().get((int) position - 1).id();
-            require(held.equals(leaders.at(reply.matchIndex())), "acknowledged is equal", reply, held);
+            require(held.equals(leaders.at(response.matchIndex())), "acknowledged is equal", response, held);
         }
     }
 
@@ -131,12 +131,12 @@ final class SafetyChecker {
         }
     }
 
-    void readAsked(long readId) {
+    void onReadRequested(long readId) {
         readFloor.put(readId, highestCommit);
     }
 
     /** The member crashed: its open reads get no answer. */
-    void readsForgotten(List<Long> readIds) {
+    void onReadsLost(List<Long> readIds) {
         readIds.forEach(readFloor::remove);
     }
 
@@ -151,11 +151,11 @@ final class SafetyChecker {
             }
             require(entry.index() == log.lastIndex() + 1, "log without gap", node.id(), entry.id());
             // Log Matching, by induction: equal ids have equal entries and equal predecessors.
-            var placed = new Placed(log.at(entry.index() - 1), entry);
-            Placed before = everAppended.putIfAbsent(entry.id(), placed);
+            var appended = new AppendedEntry(log.at(entry.index() - 1), entry);
+            AppendedEntry before = everAppended.putIfAbsent(entry.id(), appended);
             if (before != null) {
-                require(before.entry().equals(entry), "log matching, same entry", placed, before);
-                require(before.previous().equals(placed.previous()), "log matching, same past", placed, before);
+                require(before.entry().equals(entry), "log matching, same entry", appended, before);
+                require(before.previous().equals(appended.previous()), "log matching, same past", appended, before);
             }
             log.entries.add(entry);
         }
@@ -198,8 +198,8 @@ final class SafetyChecker {
     void afterEvent(TestNode node, Event event, boolean becameLeader) {
         Log log = log(node.id());
         if (event instanceof Event.SnapshotInstalled installed
-                && node.raft().lastEntry().equals(installed.mark().id())) {
-            log.start = installed.mark().id();
+                && node.raft().lastEntry().equals(installed.snapshot().id())) {
+            log.start = installed.snapshot().id();
             log.entries.clear();
         }
         if (becameLeader) {

@@ -49,8 +49,8 @@ final class ScenarioRunner {
         return group;
     }
 
-    private static long id(String word) {
-        return Long.parseLong(word);
+    private static long id(String command) {
+        return Long.parseLong(command);
     }
 
     private void command(String[] w) {
@@ -100,14 +100,14 @@ final class ScenarioRunner {
     }
 
     /** {@code log 1 1 1 4 term 6}: member 1 starts from entries of these terms, in term 6. */
-    private void log(long id, String[] words) {
+    private void log(long id, String[] commands) {
         List<Entry> entries = new ArrayList<>();
         int i = 0;
-        for (; i < words.length && !words[i].equals("term"); i++) {
-            long term = id(words[i]);
+        for (; i < commands.length && !commands[i].equals("term"); i++) {
+            long term = id(commands[i]);
             entries.add(new Entry(term, i + 1, Entry.Type.NORMAL, TestStateMachine.payload("t" + term)));
         }
-        long term = id(words[i + 1]);
+        long term = id(commands[i + 1]);
         Membership membership = group().raft(id).membership();
         group().add(id, membership, TestDisk.holding(new HardState(term, 0, 0), entries));
     }
@@ -117,9 +117,9 @@ final class ScenarioRunner {
         String terms =
                 node.disk().entries().stream().map(entry -> " " + entry.term()).collect(Collectors.joining());
         trace.add(node.id() + " " + raft.role() + " t" + raft.currentTerm() + " commit " + raft.commitIndex() + " log"
-                + (node.disk().mark().index() == 0
+                + (node.disk().snapshot().index() == 0
                         ? ""
-                        : " behind " + node.disk().mark().index()) + terms);
+                        : " behind " + node.disk().snapshot().index()) + terms);
     }
 
     private void showMembership(TestNode node) {

@@ -20,7 +20,7 @@ final class SimulationRunner {
         var simulation = new RaftSimulation(seed, voters);
         simulation.run(STEPS);
         long committed = simulation.committed();
-        simulation.calmDown();
+        simulation.healAndConverge();
         return committed;
     }
 
@@ -32,17 +32,17 @@ final class SimulationRunner {
         int voters = Integer.parseInt(args[0]);
         long seeds = Long.parseLong(args[1]);
         for (long seed = 1; seed <= seeds; seed++) {
-            Throwable broken = broken(seed, voters);
-            if (broken != null) {
+            Throwable failure = failure(seed, voters);
+            if (failure != null) {
                 System.out.println("caught " + seed + " "
-                        + String.valueOf(broken.getMessage()).replaceAll("\\s+", " "));
+                        + String.valueOf(failure.getMessage()).replaceAll("\\s+", " "));
                 System.exit(0);
             }
         }
         System.exit(1);
     }
 
-    private static @Nullable Throwable broken(long seed, int voters) {
+    private static @Nullable Throwable failure(long seed, int voters) {
         try {
             run(seed, voters);
             return null;

@@ -46,11 +46,11 @@ final class SingleNodeFixture {
     }
 
     static SingleNodeFixture leader(UnaryOperator<RaftConfig> tuning) {
-        SingleNodeFixture solo = of(THREE, HardState.ZERO, tuning);
-        solo.elect();
-        solo.receive(solo.holds(2, 1));
-        solo.forget();
-        return solo;
+        SingleNodeFixture node = of(THREE, HardState.ZERO, tuning);
+        node.elect();
+        node.receive(node.ack(2, 1));
+        node.clearRecorded();
+        return node;
     }
 
     /** Entries from {@code firstIndex} on, of these terms. */
@@ -106,10 +106,10 @@ final class SingleNodeFixture {
         return this;
     }
 
-    SingleNodeFixture propose(String... words) {
+    SingleNodeFixture propose(String... commands) {
         return on(new Event.Propose(
                 Entry.Type.NORMAL,
-                List.of(words).stream().map(TestStateMachine::payload).toList()));
+                List.of(commands).stream().map(TestStateMachine::payload).toList()));
     }
 
     SingleNodeFixture change(String change) {
@@ -136,8 +136,8 @@ final class SingleNodeFixture {
     /** Wins an election with the votes of member 2. */
     SingleNodeFixture elect() {
         on(new Event.Campaign());
-        receive(new Message.RequestVoteReply(2, 1, raft.currentTerm() + 1, true, true));
-        receive(new Message.RequestVoteReply(2, 1, raft.currentTerm(), false, true));
+        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm() + 1, true, true));
+        receive(new Message.RequestVoteResponse(2, 1, raft.currentTerm(), false, true));
         return this;
     }
 
@@ -148,12 +148,12 @@ final class SingleNodeFixture {
                 2, 1, raft.currentTerm(), previous, entries(previous.index() + 1, terms), leaderCommit);
     }
 
-    Message.AppendEntriesReply holds(long peer, long index) {
-        return new Message.AppendEntriesReply(peer, 1, raft.currentTerm(), index, false, EntryId.ZERO);
+    Message.AppendEntriesResponse ack(long peer, long index) {
+        return new Message.AppendEntriesResponse(peer, 1, raft.currentTerm(), index, false, EntryId.ZERO);
     }
 
-    Message.AppendEntriesReply rejects(long peer, long index, EntryId hint) {
-        return new Message.AppendEntriesReply(peer, 1, raft.currentTerm(), index, true, hint);
+    Message.AppendEntriesResponse rejects(long peer, long index, EntryId hint) {
+        return new Message.AppendEntriesResponse(peer, 1, raft.currentTerm(), index, true, hint);
     }
 
     Message.Heartbeat heartbeat(long commitIndex) {
@@ -170,7 +170,7 @@ final class SingleNodeFixture {
 
     // ---- what was seen
 
-    /** Messages of that kind that have left since the last {@link #forget}. */
+    /** Messages of that kind that have left since the last {@link #clearRecorded}. */
     <M extends Message> List<M> sent(Class<M> kind) {
         return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
@@ -195,7 +195,7 @@ final class SingleNodeFixture {
                 .toList();
     }
 
-    void forget() {
+    void clearRecorded() {
         effects.clear();
         sent.clear();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /** The disk of one member, which survives its crashes: hard state, mark and log of a write-ahead log. */
 final class TestDisk {
     private HardState hardState = HardState.ZERO;
-    private SnapshotMetadata mark = SnapshotMetadata.NONE;
+    private SnapshotMetadata snapshot = SnapshotMetadata.NONE;
     private final List<Entry> entries = new ArrayList<>();
 
     /** Entries up to the mark, until the files with them are deleted. */
@@ -16,8 +16,8 @@ final class TestDisk {
         return hardState;
     }
 
-    SnapshotMetadata mark() {
-        return mark;
+    SnapshotMetadata snapshot() {
+        return snapshot;
     }
 
     List<Entry> entries() {
@@ -25,13 +25,13 @@ final class TestDisk {
     }
 
     void write(Effect.Persist persist) {
-        List<Entry> behindMark = persist.entries().stream()
-                .filter(entry -> entry.index() > mark.index())
+        List<Entry> afterSnapshot = persist.entries().stream()
+                .filter(entry -> entry.index() > snapshot.index())
                 .toList();
-        if (!behindMark.isEmpty()) {
-            long from = behindMark.get(0).index();
+        if (!afterSnapshot.isEmpty()) {
+            long from = afterSnapshot.get(0).index();
             entries.removeIf(entry -> entry.index() >= from);
-            entries.addAll(behindMark);
+            entries.addAll(afterSnapshot);
         }
         if (persist.hardState() != null) {
             hardState = persist.hardState();
@@ -39,16 +39,18 @@ final class TestDisk {
     }
 
     /** The store is durable up to the mark. A log without the entry of the mark is discarded. */
-    void mark(SnapshotMetadata newMark) {
-        boolean held = entries.stream().anyMatch(entry -> entry.id().equals(newMark.id()));
+    void snapshot(SnapshotMetadata newSnapshot) {
+        boolean held = entries.stream().anyMatch(entry -> entry.id().equals(newSnapshot.id()));
         if (held) {
-            entries.stream().filter(entry -> entry.index() <= newMark.index()).forEach(old::add);
-            entries.removeIf(entry -> entry.index() <= newMark.index());
+            entries.stream()
+                    .filter(entry -> entry.index() <= newSnapshot.index())
+                    .forEach(old::add);
+            entries.removeIf(entry -> entry.index() <= newSnapshot.index());
         } else {
             entries.clear();
             old.clear();
         }
-        mark = newMark;
+        snapshot = newSnapshot;
     }
 
     /** Deletes the files with entries up to the mark. */
@@ -56,26 +58,26 @@ final class TestDisk {
         old.clear();
     }
 
-    Event.LogRead read(Effect.ReadLog asked) {
+    Event.LogRead read(Effect.ReadLog request) {
         List<Entry> all = new ArrayList<>(old);
         all.addAll(entries);
         int from = 0;
-        while (from < all.size() && all.get(from).index() < asked.fromIndex()) {
+        while (from < all.size() && all.get(from).index() < request.fromIndex()) {
             from++;
         }
         if (from == 0 || from == all.size()) {
-            return new Event.LogRead(asked.peer(), EntryId.ZERO, List.of());
+            return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
         }
         List<Entry> read = new ArrayList<>();
         int bytes = 0;
         for (Entry entry : all.subList(from, all.size())) {
             bytes += entry.sizeBytes();
-            if (entry.index() > asked.toIndex() || (!read.isEmpty() && bytes > asked.maxBytes())) {
+            if (entry.index() > request.toIndex() || (!read.isEmpty() && bytes > request.maxBytes())) {
                 break;
             }
             read.add(entry);
         }
-        return new Event.LogRead(asked.peer(), all.get(from - 1).id(), read);
+        return new Event.LogRead(request.peer(), all.get(from - 1).id(), read);
     }
 
     /** A disk with this content, for tests that start in the middle. */

@@ -171,8 +171,8 @@ final class TestGroup implements TestNode.Environment {
         return settle();
     }
 
-    TestGroup propose(long id, String... words) {
-        node(id).propose(words);
+    TestGroup propose(long id, String... commands) {
+        node(id).propose(commands);
         return settle();
     }
 
@@ -183,17 +183,17 @@ final class TestGroup implements TestNode.Environment {
 
     // ---- what was seen
 
-    /** Effects of that kind since the last {@link #forget}. */
+    /** Effects of that kind since the last {@link #clearRecorded}. */
     <E extends Effect> List<E> seen(Class<E> kind) {
         return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    void forget() {
+    void clearRecorded() {
         effects.clear();
     }
 
     /** Words applied by a member, without no-ops. */
-    List<String> words(long id) {
+    List<String> commands(long id) {
         return node(id).store().history().stream()
                 .map(entry -> TestStateMachine.text(entry.payload()))
                 .filter(text -> !text.isEmpty())
@@ -217,13 +217,13 @@ final class TestGroup implements TestNode.Environment {
         if (effect instanceof Effect.SendSnapshot send && sendSnapshots) {
             TestStateMachine copy = node.store().copy();
             received.put(send.peer(), copy);
-            node.on(new Event.SnapshotSent(send.peer(), copy.mark(), true));
+            node.on(new Event.SnapshotSent(send.peer(), copy.snapshot(), true));
         }
     }
 
     @Override
-    public @Nullable TestStateMachine received(TestNode node, SnapshotMetadata mark) {
+    public @Nullable TestStateMachine received(TestNode node, SnapshotMetadata snapshot) {
         TestStateMachine store = received.get(node.id());
-        return store != null && store.mark().id().equals(mark.id()) ? store : null;
+        return store != null && store.snapshot().id().equals(snapshot.id()) ? store : null;
     }
 }

@@ -22,7 +22,7 @@ final class TestNode {
 
         /** The store last received from a leader, null if it has another mark or there is none. */
         @Nullable
-        TestStateMachine received(TestNode node, SnapshotMetadata mark);
+        TestStateMachine received(TestNode node, SnapshotMetadata snapshot);
     }
 
     private final RaftConfig config;
@@ -45,7 +45,7 @@ final class TestNode {
 
     private Raft start(long seed) {
         var recovered = new RecoveredState(
-                disk.hardState(), disk.mark(), disk.entries(), store.membership(), store.appliedIndex());
+                disk.hardState(), disk.snapshot(), disk.entries(), store.membership(), store.appliedIndex());
         return new Raft(config, recovered, new Random(seed));
     }
 
@@ -107,7 +107,7 @@ final class TestNode {
                 persist.thenSend().forEach(environment::send);
                 on(new Event.Persisted(persist.last()));
             }
-            case Effect.InstallSnapshot install -> install(install.mark());
+            case Effect.InstallSnapshot install -> install(install.snapshot());
             case Effect.ReadLog read -> on(disk.read(read));
             default -> throw new AssertionError();
         }
@@ -120,17 +120,17 @@ final class TestNode {
         }
     }
 
-    private void install(SnapshotMetadata mark) {
-        TestStateMachine received = environment.received(this, mark);
+    private void install(SnapshotMetadata snapshot) {
+        TestStateMachine received = environment.received(this, snapshot);
         if (received == null) {
-            on(new Event.SnapshotAbandoned(mark));
+            on(new Event.SnapshotAbandoned(snapshot));
             return;
         }
         applyAll();
         store = received.copy();
         durableStore = received.copy();
-        disk.mark(mark);
-        on(new Event.SnapshotInstalled(mark));
+        disk.snapshot(snapshot);
+        on(new Event.SnapshotInstalled(snapshot));
     }
 
     boolean hasToApply() {
@@ -155,18 +155,19 @@ final class TestNode {
 
     /** Makes the store durable and forgets the log before it. */
     void compact(long keepEntries) {
-        SnapshotMetadata mark = store.mark();
-        if (mark.index() > disk.mark().index() && disk.entries().stream().anyMatch(e -> e.id().equals(mark.id()))) {
+        SnapshotMetadata snapshot = store.snapshot();
+        if (snapshot.index() > disk.snapshot().index()
+                && disk.entries().stream().anyMatch(e -> e.id().equals(snapshot.id()))) {
             durableStore = store.copy();
-            disk.mark(mark);
-            on(new Event.Compact(mark, keepEntries, keepEntries == 0 ? 0 : Long.MAX_VALUE));
+            disk.snapshot(snapshot);
+            on(new Event.Compact(snapshot, keepEntries, keepEntries == 0 ? 0 : Long.MAX_VALUE));
         }
     }
 
-    void propose(String... words) {
+    void propose(String... commands) {
         on(new Event.Propose(
                 Entry.Type.NORMAL,
-                List.of(words).stream().map(TestStateMachine::payload).toList()));
+                List.of(commands).stream().map(TestStateMachine::payload).toList()));
     }
 
     void proposeChange(String change) {

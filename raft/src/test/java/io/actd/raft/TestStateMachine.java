@@ -34,7 +34,7 @@ final class TestStateMachine {
         return applied;
     }
 
-    SnapshotMetadata mark() {
+    SnapshotMetadata snapshot() {
         if (applied.isEmpty()) {
             return new SnapshotMetadata(0, 0, membership);
         }
@@ -57,9 +57,9 @@ final class TestStateMachine {
     }
 
     private static Membership changed(Membership before, String change) {
-        String[] words = change.split(" ", 2);
-        long id = Long.parseLong(words[1]);
-        return switch (words[0]) {
+        String[] commands = change.split(" ", 2);
+        long id = Long.parseLong(commands[1]);
+        return switch (commands[0]) {
             case "voter" -> before.withVoter(id);
             case "learner" -> before.withLearner(id);
             case "remove" -> before.without(id);

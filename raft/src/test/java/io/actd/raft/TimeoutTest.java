@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.raft.Effect.RoleName;
 import io.actd.raft.Message.RequestVote;
-import io.actd.raft.Message.RequestVoteReply;
+import io.actd.raft.Message.RequestVoteResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Election timeouts and the end of elections (§5.2), and what depends on timing (§5.6): one test for each sentence. */
 class TimeoutTest {
     /** The longest timeout: with an election timeout of 10 ticks the timeouts are 10 to 16 ticks. */
-    private static final int LONGEST = 16;
+    private static final int MAX_TIMEOUT_TICKS = 16;
 
     private static SingleNodeFixture candidate(Membership membership) {
         return SingleNodeFixture.of(membership, HardState.ZERO, SingleNodeFixture::noPreVote)
@@ -30,53 +30,56 @@ class TimeoutTest {
     // §5.2, Figure 2: messages of a leader and a granted vote restart the election timeout.
     @Test
     void appendsKeepComing_staysFollower() {
-        var solo = SingleNodeFixture.inTerm(1);
+        var node = SingleNodeFixture.inTerm(1);
         for (int i = 0; i < 20; i++) {
-            assertEquals(RoleName.FOLLOWER, solo.tick(9).raft.role());
-            solo.receive(solo.append(EntryId.ZERO, 0));
+            assertEquals(RoleName.FOLLOWER, node.tick(9).raft.role());
+            node.receive(node.append(EntryId.ZERO, 0));
         }
     }
 
     @Test
     void voteGiven_restartsTheElectionTimeout() {
-        var solo = SingleNodeFixture.inTerm(2).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(RoleName.FOLLOWER, solo.tick(9).raft.role());
+        var node = SingleNodeFixture.inTerm(2).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(RoleName.FOLLOWER, node.tick(9).raft.role());
     }
 
     @Test
     void voteDenied_doesNotRestartTheElectionTimeout() {
-        var solo = SingleNodeFixture.inTerm(2, 1).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
-        assertFalse(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(RoleName.PRE_CANDIDATE, solo.tick(LONGEST - 9).raft.role());
+        var node = SingleNodeFixture.inTerm(2, 1).tick(9).receive(requestVote(2, 2, EntryId.ZERO));
+        assertFalse(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(
+                RoleName.PRE_CANDIDATE, node.tick(MAX_TIMEOUT_TICKS - 9).raft.role());
     }
 
     // Thesis §9.6: a granted pre-vote is not a vote.
     @Test
     void preVoteGiven_doesNotRestartTheElectionTimeout() {
-        var solo = SingleNodeFixture.inTerm(2).tick(9).receive(preVote(2, 3, EntryId.ZERO));
-        assertTrue(solo.lastSent(RequestVoteReply.class).granted());
-        assertEquals(RoleName.PRE_CANDIDATE, solo.tick(LONGEST - 9).raft.role());
+        var node = SingleNodeFixture.inTerm(2).tick(9).receive(preVote(2, 3, EntryId.ZERO));
+        assertTrue(node.lastSent(RequestVoteResponse.class).granted());
+        assertEquals(
+                RoleName.PRE_CANDIDATE, node.tick(MAX_TIMEOUT_TICKS - 9).raft.role());
     }
 
     @Test
     void oldLeader_doesNotRestartTheElectionTimeout() {
-        var solo = SingleNodeFixture.inTerm(2).tick(9).receive(new Message.Heartbeat(2, 1, 1, 0, 0));
-        assertEquals(RoleName.PRE_CANDIDATE, solo.tick(LONGEST - 9).raft.role());
+        var node = SingleNodeFixture.inTerm(2).tick(9).receive(new Message.Heartbeat(2, 1, 1, 0, 0));
+        assertEquals(
+                RoleName.PRE_CANDIDATE, node.tick(MAX_TIMEOUT_TICKS - 9).raft.role());
     }
 
     // §5.2: each candidate draws a timeout when its election starts, and waits for it before it starts the next.
     @Test
-    void electionTimeout_isDrawnAnewForEachElection() {
-        var solo = candidate(SingleNodeFixture.THREE);
+    void eachElection_drawsNewTimeout() {
+        var node = candidate(SingleNodeFixture.THREE);
         Set<Integer> seen = new HashSet<>();
         for (long term = 1; term <= 40; term++) {
             int ticks = 0;
-            while (solo.raft.currentTerm() == term) {
-                solo.tick(1);
+            while (node.raft.currentTerm() == term) {
+                node.tick(1);
                 ticks++;
             }
-            assertEquals(term + 1, solo.raft.currentTerm());
+            assertEquals(term + 1, node.raft.currentTerm());
             assertTrue(ticks >= 10 && ticks < 20, "ticks " + ticks);
             seen.add(ticks);
         }
@@ -85,36 +88,37 @@ class TimeoutTest {
 
     // §5.2: the next election sends requests again; thesis §9.6: with a pre-vote first.
     @Test
-    void splitVote_asksAnew_withPreVoteFirst() {
-        var solo = candidate(SingleNodeFixture.THREE);
-        solo.forget();
-        solo.tick(LONGEST);
-        assertTrue(solo.sent(RequestVote.class).contains(new RequestVote(1, 3, 2, EntryId.ZERO, false, false)));
-        var careful = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
-        careful.receive(new RequestVoteReply(2, 1, 5, true, true)).tick(LONGEST);
-        assertEquals(RoleName.PRE_CANDIDATE, careful.raft.role());
-        assertEquals(5, careful.raft.currentTerm());
+    void splitVote_retriesWithPreVoteFirst() {
+        var node = candidate(SingleNodeFixture.THREE);
+        node.clearRecorded();
+        node.tick(MAX_TIMEOUT_TICKS);
+        assertTrue(node.sent(RequestVote.class).contains(new RequestVote(1, 3, 2, EntryId.ZERO, false, false)));
+        var withPreVote = SingleNodeFixture.inTerm(4).on(new Event.Campaign());
+        withPreVote.receive(new RequestVoteResponse(2, 1, 5, true, true)).tick(MAX_TIMEOUT_TICKS);
+        assertEquals(RoleName.PRE_CANDIDATE, withPreVote.raft.role());
+        assertEquals(5, withPreVote.raft.currentTerm());
     }
 
     // §5.2: a majority of the full cluster, not of those that answer; each voter once, in that term, learners never.
     @Test
-    void threeOfFiveVotes_areNeeded_ofVotersOnly() {
-        var solo = candidate(Membership.of(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(6L)));
+    void fiveVoters_electionNeedsThreeDistinctVoters() {
+        var node = candidate(Membership.of(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(6L)));
         for (long voter : List.of(2L, 2L, 6L)) {
-            solo.receive(new RequestVoteReply(voter, 1, 1, false, true));
+            node.receive(new RequestVoteResponse(voter, 1, 1, false, true));
         }
-        assertEquals(RoleName.CANDIDATE, solo.raft.role());
-        solo.receive(new RequestVoteReply(5, 1, 1, false, true));
-        assertEquals(RoleName.LEADER, solo.raft.role());
+        assertEquals(RoleName.CANDIDATE, node.raft.role());
+        node.receive(new RequestVoteResponse(5, 1, 1, false, true));
+        assertEquals(RoleName.LEADER, node.raft.role());
     }
 
     // Not in the paper: a candidate that can no longer win stops asking.
     @Test
-    void votesDeniedByMajority_givesUpTheElection() {
-        var solo = candidate(SingleNodeFixture.THREE);
-        solo.receive(new RequestVoteReply(2, 1, 1, false, false)).receive(new RequestVoteReply(3, 1, 1, false, false));
-        assertEquals(RoleName.FOLLOWER, solo.raft.role());
-        assertEquals(1, solo.raft.currentTerm());
+    void votesDeniedByMajority_becomesFollower() {
+        var node = candidate(SingleNodeFixture.THREE);
+        node.receive(new RequestVoteResponse(2, 1, 1, false, false))
+                .receive(new RequestVoteResponse(3, 1, 1, false, false));
+        assertEquals(RoleName.FOLLOWER, node.raft.role());
+        assertEquals(1, node.raft.currentTerm());
     }
 
     // §5.2: one vote a term, also for a voter that died in between.
@@ -122,7 +126,7 @@ class TimeoutTest {
     void votedThenRestarted_deniesAnotherOfThatTerm() {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3);
         group.isolate(2);
-        group.lose(message -> message instanceof RequestVoteReply);
+        group.lose(message -> message instanceof RequestVoteResponse);
         group.elect(1);
         group.heal();
         group.isolate(1);
@@ -137,7 +141,7 @@ class TimeoutTest {
     @Test
     void messagesArriveInTime_leaderIsKept() {
         var group = TestGroup.tuned(SingleNodeFixture::noPreVote, 1, 2, 3).elect(1);
-        group.forget();
+        group.clearRecorded();
         group.tickAll(1000);
         assertEquals(List.of(), group.seen(Effect.RoleChanged.class));
     }
@@ -162,7 +166,7 @@ class TimeoutTest {
 
     // §5.6: a heartbeat has to come before the election timeout.
     @Test
-    void electionTimeoutNotAboveTheHeartbeat_isRefused() {
+    void electionTimeoutNotAboveHeartbeat_isRejected() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> new RaftConfig(1, 3, 3, true, true, 512, 8 << 20, 1 << 20, 1 << 28));
@@ -171,9 +175,9 @@ class TimeoutTest {
     // §5.1: a member that was away may miss whole terms.
     @Test
     void termsMissed_areSkipped() {
-        var solo = SingleNodeFixture.inTerm(1, 1)
+        var node = SingleNodeFixture.inTerm(1, 1)
                 .receive(new Message.AppendEntries(3, 1, 8, id(1, 1), SingleNodeFixture.entries(2, 8), 0));
-        assertEquals(id(8, 2), solo.raft.lastEntry());
-        assertEquals(8, solo.raft.currentTerm());
+        assertEquals(id(8, 2), node.raft.lastEntry());
+        assertEquals(8, node.raft.currentTerm());
     }
 }

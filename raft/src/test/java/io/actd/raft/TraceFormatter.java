@@ -16,21 +16,22 @@ final class TraceFormatter {
             case Message.RequestVote m ->
                 (m.preVote() ? "PreVote" : "RequestVote") + " last " + id(m.last())
                         + (m.leadershipTransfer() ? " transfer" : "");
-            case Message.RequestVoteReply m ->
+            case Message.RequestVoteResponse m ->
                 (m.preVote() ? "pre-vote " : "vote ") + (m.granted() ? "granted" : "denied");
             case Message.AppendEntries m ->
                 "AppendEntries after " + id(m.previous()) + entries(m.entries()) + " commit " + m.leaderCommit();
-            case Message.AppendEntriesReply m ->
+            case Message.AppendEntriesResponse m ->
                 m.rejected() ? "no entry at " + m.matchIndex() + ", hint " + id(m.hint()) : "holds " + m.matchIndex();
             case Message.Heartbeat m -> "Heartbeat commit " + m.commitIndex() + round(m.readRound());
-            case Message.HeartbeatReply m -> "heartbeat heard" + round(m.readRound());
-            case Message.InstallSnapshot m -> "InstallSnapshot " + id(m.mark().id());
+            case Message.HeartbeatResponse m -> "heartbeat heard" + round(m.readRound());
+            case Message.InstallSnapshot m ->
+                "InstallSnapshot " + id(m.snapshot().id());
             case Message.TimeoutNow m -> "TimeoutNow";
             case Message.ForwardedProposal m ->
                 "ForwardedProposal "
                         + m.payloads().stream().map(TestStateMachine::text).toList();
             case Message.ReadIndexRequest m -> "ReadIndexRequest";
-            case Message.ReadIndexReply m -> "ReadIndexReply index " + m.readIndex();
+            case Message.ReadIndexResponse m -> "ReadIndexReply index " + m.readIndex();
         };
     }
 
@@ -49,8 +50,9 @@ final class TraceFormatter {
             case Effect.RoleChanged e -> "is " + e.role() + " in term " + e.term() + ", leader " + e.leader();
             case Effect.ReadLog e -> "reads its log from " + e.fromIndex() + " to " + e.toIndex() + " for " + e.peer();
             case Effect.SendSnapshot e -> "sends the store to " + e.peer();
-            case Effect.InstallSnapshot e -> "installs the store " + id(e.mark().id());
-            case Effect.HeldUpByDisk e -> "is held up by its disk, tries to hand over to " + e.to();
+            case Effect.InstallSnapshot e ->
+                "installs the store " + id(e.snapshot().id());
+            case Effect.DiskStalled e -> "is held up by its disk, tries to hand over to " + e.to();
             case Effect.TransferEnded e -> "transfer to " + e.to() + (e.completed() ? " completed" : " failed");
         };
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.raft.Effect.ReadLog;
 import io.actd.raft.Message.AppendEntries;
-import io.actd.raft.Message.HeartbeatReply;
+import io.actd.raft.Message.HeartbeatResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -19,11 +19,11 @@ class WalCatchUpTest {
 
     /** A leader whose log has entries 1 to 6, all of term 1 and applied. Only the last ones are in memory. */
     private static SingleNodeFixture leader(long keepBytes) {
-        var solo = SingleNodeFixture.leader().propose("t1", "t1", "t1", "t1", "t1");
-        solo.receive(solo.holds(2, 6));
-        solo.on(new Event.Compact(new SnapshotMetadata(6, 1, SingleNodeFixture.THREE), 100, keepBytes));
-        solo.forget();
-        return solo;
+        var node = SingleNodeFixture.leader().propose("t1", "t1", "t1", "t1", "t1");
+        node.receive(node.ack(2, 6));
+        node.on(new Event.Compact(new SnapshotMetadata(6, 1, SingleNodeFixture.THREE), 100, keepBytes));
+        node.clearRecorded();
+        return node;
     }
 
     private static Event.LogRead read(long from, long to) {
@@ -37,13 +37,13 @@ class WalCatchUpTest {
     }
 
     @Test
-    void memory_keepsOnlyTheNewestBytes_howeverManyEntriesMayStay() {
+    void compaction_byteLimitOverridesEntryCount() {
         assertEquals(2 * ENTRY_BYTES, leader(3 * ENTRY_BYTES - 1).raft.logBytes());
         assertEquals(0, leader(0).raft.logBytes());
     }
 
     @Test
-    void conflictHint_skipsWholeTerms_thatAreOnDiskOnly() {
+    void conflictHint_skipsCompactedTerms() {
         var log = new RaftLog(EntryId.ZERO);
         log.append(entries(1, 1, 1, 3, 3, 3, 3, 4, 4));
         log.compactTo(3);
@@ -54,129 +54,129 @@ class WalCatchUpTest {
     }
 
     @Test
-    void largeEntries_stayInMemory_onlyWhileAPeerNeedsThem() {
+    void largeEntries_stayInMemoryOnlyWhileAPeerNeedsThem() {
         var large = "x".repeat(200_000);
-        var solo = SingleNodeFixture.leader().propose(large, large, large);
+        var node = SingleNodeFixture.leader().propose(large, large, large);
         var compact = new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 100, Long.MAX_VALUE);
-        solo.receive(solo.holds(2, 4)).receive(solo.holds(3, 1)).on(compact);
-        assertEquals(3, solo.raft.logBytes() / large.length());
-        solo.receive(solo.holds(3, 4)).on(compact);
-        assertEquals(1, solo.raft.logBytes() / large.length());
+        node.receive(node.ack(2, 4)).receive(node.ack(3, 1)).on(compact);
+        assertEquals(3, node.raft.logBytes() / large.length());
+        node.receive(node.ack(3, 4)).on(compact);
+        assertEquals(1, node.raft.logBytes() / large.length());
     }
 
     @Test
-    void whatIsNotDurableInTheStore_staysInMemory_howeverLarge() {
-        var solo = SingleNodeFixture.leader().propose("t1", "t1", "t1");
-        solo.receive(solo.holds(2, 4));
-        solo.on(new Event.Compact(new SnapshotMetadata(2, 1, SingleNodeFixture.THREE), 100, 0));
-        assertEquals(2 * ENTRY_BYTES, solo.raft.logBytes());
+    void entriesNotDurableInStore_stayInMemory() {
+        var node = SingleNodeFixture.leader().propose("t1", "t1", "t1");
+        node.receive(node.ack(2, 4));
+        node.on(new Event.Compact(new SnapshotMetadata(2, 1, SingleNodeFixture.THREE), 100, 0));
+        assertEquals(2 * ENTRY_BYTES, node.raft.logBytes());
     }
 
-    private static UnaryOperator<RaftConfig> longestLog(long bytes) {
+    private static UnaryOperator<RaftConfig> maxLogBytes(long bytes) {
         return c -> new RaftConfig(c.self(), 10, 1, true, true, 512, 8 << 20, 1 << 20, 1 << 28, bytes);
     }
 
     @Test
-    void logIsFull_leaderRefusesProposals_untilTheStoreHasSome() {
-        var solo = SingleNodeFixture.leader(longestLog(2 * ENTRY_BYTES)).propose("t1", "t1");
-        solo.receive(solo.holds(2, 3)).propose("t1");
+    void logIsFull_leaderDropsProposalsUntilCompaction() {
+        var node = SingleNodeFixture.leader(maxLogBytes(2 * ENTRY_BYTES)).propose("t1", "t1");
+        node.receive(node.ack(2, 3)).propose("t1");
         assertEquals(
                 Effect.DropReason.LOG_FULL,
-                solo.seen(Effect.ProposalDropped.class).get(0).reason());
-        solo.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0))
-                .forget();
-        solo.propose("t1");
-        assertEquals(List.of(), solo.seen(Effect.ProposalDropped.class));
+                node.seen(Effect.ProposalDropped.class).get(0).reason());
+        node.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0))
+                .clearRecorded();
+        node.propose("t1");
+        assertEquals(List.of(), node.seen(Effect.ProposalDropped.class));
     }
 
     @Test
-    void logIsFull_followerTakesNoEntries_butHearsItsLeader() {
-        var solo = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), longestLog(2 * ENTRY_BYTES));
-        solo.receive(solo.append(EntryId.ZERO, 3, 1, 1, 1)).forget();
-        solo.receive(solo.append(id(1, 3), 4, 1));
-        assertEquals(3, solo.raft.lastEntry().index());
-        assertEquals(List.of(), solo.sent(Message.AppendEntriesReply.class));
-        solo.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0));
-        solo.receive(solo.append(id(1, 3), 4, 1));
-        assertEquals(4, solo.lastSent(Message.AppendEntriesReply.class).matchIndex());
+    void logIsFull_followerIgnoresEntriesUntilCompaction() {
+        var node = SingleNodeFixture.of(SingleNodeFixture.THREE, new HardState(1, 0, 0), maxLogBytes(2 * ENTRY_BYTES));
+        node.receive(node.append(EntryId.ZERO, 3, 1, 1, 1)).clearRecorded();
+        node.receive(node.append(id(1, 3), 4, 1));
+        assertEquals(3, node.raft.lastEntry().index());
+        assertEquals(List.of(), node.sent(Message.AppendEntriesResponse.class));
+        node.on(new Event.Compact(new SnapshotMetadata(3, 1, SingleNodeFixture.THREE), 0, 0));
+        node.receive(node.append(id(1, 3), 4, 1));
+        assertEquals(4, node.lastSent(Message.AppendEntriesResponse.class).matchIndex());
     }
 
     @Test
-    void peerNeedsOldEntries_theyAreRead_once_thenSent() {
-        var solo = leader(2 * ENTRY_BYTES);
-        solo.receive(solo.holds(3, 1)).receive(new HeartbeatReply(3, 1, 1, 0));
-        assertEquals(List.of(new ReadLog(3, 2, 4, 1 << 20)), solo.seen(ReadLog.class));
-        solo.on(read(2, 2));
-        assertEquals(id(1, 1), solo.lastSent(AppendEntries.class).previous());
-        assertEquals(List.of(2L), indices(solo.lastSent(AppendEntries.class)));
-        solo.receive(solo.holds(3, 2));
-        assertEquals(new ReadLog(3, 3, 4, 1 << 20), solo.seen(ReadLog.class).get(1));
-        solo.on(read(3, 4)); // and what follows is in memory
-        assertEquals(List.of(5L, 6L), indices(solo.lastSent(AppendEntries.class)));
-        assertTrue(solo.seen(Effect.SendSnapshot.class).isEmpty());
+    void peerNeedsOldEntries_areReadOnceAndSent() {
+        var node = leader(2 * ENTRY_BYTES);
+        node.receive(node.ack(3, 1)).receive(new HeartbeatResponse(3, 1, 1, 0));
+        assertEquals(List.of(new ReadLog(3, 2, 4, 1 << 20)), node.seen(ReadLog.class));
+        node.on(read(2, 2));
+        assertEquals(id(1, 1), node.lastSent(AppendEntries.class).previous());
+        assertEquals(List.of(2L), indices(node.lastSent(AppendEntries.class)));
+        node.receive(node.ack(3, 2));
+        assertEquals(new ReadLog(3, 3, 4, 1 << 20), node.seen(ReadLog.class).get(1));
+        node.on(read(3, 4)); // and what follows is in memory
+        assertEquals(List.of(5L, 6L), indices(node.lastSent(AppendEntries.class)));
+        assertTrue(node.seen(Effect.SendSnapshot.class).isEmpty());
     }
 
     @Test
-    void onceThePeerFollows_theNextAreReadWhileTheLastAreUnderWay() {
-        var solo = leader(0);
-        solo.receive(solo.holds(3, 1)).on(read(2, 2)).receive(solo.holds(3, 2));
-        solo.on(read(3, 3)).on(read(4, 5));
-        assertEquals(List.of(2L, 3L, 4L, 6L), fromIndices(solo));
-        assertEquals(List.of(4L, 5L), indices(solo.lastSent(AppendEntries.class)));
+    void peerReplicating_diskReadsArePipelined() {
+        var node = leader(0);
+        node.receive(node.ack(3, 1)).on(read(2, 2)).receive(node.ack(3, 2));
+        node.on(read(3, 3)).on(read(4, 5));
+        assertEquals(List.of(2L, 3L, 4L, 6L), fromIndices(node));
+        assertEquals(List.of(4L, 5L), indices(node.lastSent(AppendEntries.class)));
     }
 
-    private static List<Long> fromIndices(SingleNodeFixture solo) {
-        return solo.seen(ReadLog.class).stream().map(ReadLog::fromIndex).toList();
+    private static List<Long> fromIndices(SingleNodeFixture node) {
+        return node.seen(ReadLog.class).stream().map(ReadLog::fromIndex).toList();
     }
 
     @Test
-    void windowIsFull_nothingIsRead_andALossBehindItShows() {
-        var solo = SingleNodeFixture.leader(
+    void windowIsFull_readsNothingUntilLossIsDetected() {
+        var node = SingleNodeFixture.leader(
                 c -> new RaftConfig(c.self(), 10, 1, true, true, 1, 8 << 20, 1 << 20, 1 << 28));
-        solo.propose("t1", "t1", "t1").receive(solo.holds(2, 4));
-        solo.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 0))
-                .forget();
-        solo.receive(solo.holds(3, 1)).on(read(2, 2)).receive(solo.holds(3, 2));
-        solo.on(read(3, 3)); // lost
-        assertEquals(List.of(2L, 3L), fromIndices(solo));
-        solo.receive(new HeartbeatReply(3, 1, 1, 0));
-        assertEquals(id(1, 3), solo.lastSent(AppendEntries.class).previous());
-        assertEquals(List.of(), solo.lastSent(AppendEntries.class).entries());
-        solo.receive(solo.rejects(3, 3, id(1, 2)));
-        assertEquals(List.of(2L, 3L, 3L), fromIndices(solo));
+        node.propose("t1", "t1", "t1").receive(node.ack(2, 4));
+        node.on(new Event.Compact(new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), 0, 0))
+                .clearRecorded();
+        node.receive(node.ack(3, 1)).on(read(2, 2)).receive(node.ack(3, 2));
+        node.on(read(3, 3)); // lost
+        assertEquals(List.of(2L, 3L), fromIndices(node));
+        node.receive(new HeartbeatResponse(3, 1, 1, 0));
+        assertEquals(id(1, 3), node.lastSent(AppendEntries.class).previous());
+        assertEquals(List.of(), node.lastSent(AppendEntries.class).entries());
+        node.receive(node.rejects(3, 3, id(1, 2)));
+        assertEquals(List.of(2L, 3L, 3L), fromIndices(node));
     }
 
     /** To apply the whole history takes longer than to send the store. */
     @Test
-    void peerHasNothing_theStoreIsSent() {
-        var solo = leader(0);
-        solo.receive(solo.rejects(3, 0, EntryId.ZERO));
-        assertEquals(List.of(new Effect.SendSnapshot(3)), solo.seen(Effect.SendSnapshot.class));
-        assertEquals(List.of(), solo.seen(ReadLog.class));
+    void peerLogIsEmpty_snapshotIsSent() {
+        var node = leader(0);
+        node.receive(node.rejects(3, 0, EntryId.ZERO));
+        assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
+        assertEquals(List.of(), node.seen(ReadLog.class));
     }
 
     @Test
     void readTooLate_isNotSent() {
-        var solo = leader(2 * ENTRY_BYTES);
-        solo.receive(solo.holds(3, 1)).receive(solo.holds(3, 5)).forget();
-        solo.on(read(2, 4));
-        assertTrue(solo.sent(AppendEntries.class).isEmpty());
+        var node = leader(2 * ENTRY_BYTES);
+        node.receive(node.ack(3, 1)).receive(node.ack(3, 5)).clearRecorded();
+        node.on(read(2, 4));
+        assertTrue(node.sent(AppendEntries.class).isEmpty());
     }
 
     @Test
-    void diskHasThemNoMore_theStoreIsSent() {
-        var solo = leader(0).purge();
-        solo.receive(solo.holds(3, 1));
-        assertEquals(List.of(new Effect.SendSnapshot(3)), solo.seen(Effect.SendSnapshot.class));
+    void entriesPurgedFromWal_snapshotIsSent() {
+        var node = leader(0).purge();
+        node.receive(node.ack(3, 1));
+        assertEquals(List.of(new Effect.SendSnapshot(3)), node.seen(Effect.SendSnapshot.class));
     }
 
     @Test
-    void storeIsInstalled_whatFollowsIsReadFromDisk() {
-        var solo = leader(0).purge();
-        solo.receive(solo.rejects(3, 0, EntryId.ZERO));
-        solo.on(new Event.SnapshotSent(3, new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), true))
-                .forget();
-        solo.receive(solo.holds(3, 4));
-        assertEquals(List.of(new ReadLog(3, 5, 6, 1 << 20)), solo.seen(ReadLog.class));
+    void snapshotInstalled_laterEntriesAreReadFromDisk() {
+        var node = leader(0).purge();
+        node.receive(node.rejects(3, 0, EntryId.ZERO));
+        node.on(new Event.SnapshotSent(3, new SnapshotMetadata(4, 1, SingleNodeFixture.THREE), true))
+                .clearRecorded();
+        node.receive(node.ack(3, 4));
+        assertEquals(List.of(new ReadLog(3, 5, 6, 1 << 20)), node.seen(ReadLog.class));
     }
 }

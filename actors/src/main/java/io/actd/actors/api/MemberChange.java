@@ -1,7 +1,7 @@
 package io.actd.actors.api;
 
-import io.actd.protocol.api.Member;
 import io.actd.persistence.state.ConfChanges;
+import io.actd.protocol.api.Member;
 import java.util.List;
 
 /** One change of the cluster's members (spec cluster.md); replicated as an etcd conf change. */
@@ -10,7 +10,7 @@ public sealed interface MemberChange {
     long memberId();
 
     /** The log entry for this change, a conf change; its answer goes to the request of that id (spec FM-19). */
-    byte[] entry(long requestId);
+    byte[] toEntryData(long requestId);
 
     /**
      * Adds a voter, or a learner if {@code member} is one.
@@ -29,7 +29,7 @@ public sealed interface MemberChange {
         }
 
         @Override
-        public byte[] entry(long requestId) {
+        public byte[] toEntryData(long requestId) {
             return ConfChanges.add(requestId, member, maxLearners);
         }
     }
@@ -38,12 +38,12 @@ public sealed interface MemberChange {
      * Replaces a member whose disk was lost by a new member with another disk. The new member becomes a voter as soon
      * as it has caught up (ADR 8).
      *
-     * @param heir the new member, with name and peer URLs of the lost one; its id is the identity of its disk
+     * @param replacement the new member, with name and peer URLs of the lost one; its id is the identity of its disk
      */
-    record Replace(long memberId, Member heir) implements MemberChange {
+    record Replace(long memberId, Member replacement) implements MemberChange {
         @Override
-        public byte[] entry(long requestId) {
-            return ConfChanges.replace(requestId, memberId, heir);
+        public byte[] toEntryData(long requestId) {
+            return ConfChanges.replace(requestId, memberId, replacement);
         }
     }
 
@@ -54,7 +54,7 @@ public sealed interface MemberChange {
      */
     record Bind(long memberId, long disk) implements MemberChange {
         @Override
-        public byte[] entry(long requestId) {
+        public byte[] toEntryData(long requestId) {
             return ConfChanges.bind(requestId, memberId, disk);
         }
     }
@@ -62,7 +62,7 @@ public sealed interface MemberChange {
     /** Makes a learner a voter; the leader decides whether it is ready (spec M-10). */
     record Promote(long memberId) implements MemberChange {
         @Override
-        public byte[] entry(long requestId) {
+        public byte[] toEntryData(long requestId) {
             return ConfChanges.promote(requestId, memberId);
         }
     }
@@ -74,7 +74,7 @@ public sealed interface MemberChange {
         }
 
         @Override
-        public byte[] entry(long requestId) {
+        public byte[] toEntryData(long requestId) {
             return ConfChanges.update(requestId, memberId, peerUrls);
         }
     }
@@ -82,7 +82,7 @@ public sealed interface MemberChange {
     /** Removes a member, for ever (spec M-8, H-7). */
     record Remove(long memberId) implements MemberChange {
         @Override
-        public byte[] entry(long requestId) {
+        public byte[] toEntryData(long requestId) {
             return ConfChanges.remove(requestId, memberId);
         }
     }

@@ -17,7 +17,7 @@ public interface MemberMetrics {
     default void applied(String op, boolean success, long nanos) {}
 
     /** This member has begun to install a store sent by the leader, or has ended that. */
-    default void installing(boolean underWay) {}
+    default void installing(boolean inProgress) {}
 
     /** This command was applied here, as the entry at that index; its client is answered next. */
     default void applied(long requestId, long index) {}
@@ -48,7 +48,7 @@ public interface MemberMetrics {
 
     default void watchers(int watchers, int slowWatchers, int streams) {}
 
-    default void compactedRows(long rows) {}
+    default void compactedRecords(long records) {}
 
     /** A compaction has finished; {@code nanos} since it began. */
     default void compacted(long nanos) {}

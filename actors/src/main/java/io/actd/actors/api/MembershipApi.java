@@ -7,10 +7,10 @@ public interface MembershipApi {
      * refused here, by the leader, or when it is applied (spec cluster.md). After T it is refused too, although it may still
      * be applied later.
      */
-    void changeMembers(MemberChange change, ResponseCallback reply);
+    void changeMembers(MemberChange change, ResponseCallback callback);
 
     /** Hands leadership to that voter; answered with a MoveLeaderResponse once it leads (spec MT-12). */
-    void transferLeadership(long to, ResponseCallback reply);
+    void transferLeadership(long to, ResponseCallback callback);
 
     /** The peers that are connected to this member. */
     PeerConnections connections();

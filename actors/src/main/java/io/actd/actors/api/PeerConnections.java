@@ -14,34 +14,35 @@ public final class PeerConnections {
     /**
      * The times of a peer's first and last message without a break, in nanoseconds of the clock; replaced as a whole.
      *
-     * @param breaks how often the peer fell silent before {@code firstNanos}
+     * @param disconnects how often the peer fell silent before {@code firstNanos}
      */
-    private record Heard(long firstNanos, long lastNanos, long breaks) {}
+    private record Activity(long firstNanos, long lastNanos, long disconnects) {}
 
-    private final ConcurrentHashMap<Long, Heard> byPeer = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, Activity> byPeer = new ConcurrentHashMap<>();
     private final Clock clock;
-    private final long silenceNanos;
+    private final long idleTimeoutNanos;
 
-    /** @param silence time without a message after which a peer counts as disconnected */
-    public PeerConnections(Clock clock, Duration silence) {
+    /** @param idleTimeout time without a message after which a peer counts as disconnected */
+    public PeerConnections(Clock clock, Duration idleTimeout) {
         this.clock = clock;
-        this.silenceNanos = silence.toNanos();
+        this.idleTimeoutNanos = idleTimeout.toNanos();
     }
 
     /** A message of this peer arrived. */
-    public void heard(long peer) {
+    public void recordMessage(long peer) {
         long now = clock.nanoTime();
-        var before = byPeer.get(peer);
+        var previous = byPeer.get(peer);
         // Several channels of one peer may write at once, and either result is right.
-        if (before == null) byPeer.put(peer, new Heard(now, now, 0));
-        else if (isSilent(before, now)) byPeer.put(peer, new Heard(now, now, before.breaks() + 1));
-        else byPeer.put(peer, new Heard(before.firstNanos(), now, before.breaks()));
+        if (previous == null) byPeer.put(peer, new Activity(now, now, 0));
+        else if (isIdle(previous, now)) byPeer.put(peer, new Activity(now, now, previous.disconnects() + 1));
+        else byPeer.put(peer, new Activity(previous.firstNanos(), now, previous.disconnects()));
     }
 
     /** This peer said that it stops: it counts as silent until its next message. */
-    public void left(long peer) {
-        long silentSince = clock.nanoTime() - silenceNanos - 1;
-        byPeer.computeIfPresent(peer, (id, heard) -> new Heard(silentSince, silentSince, heard.breaks()));
+    public void recordShutdown(long peer) {
+        long silentSince = clock.nanoTime() - idleTimeoutNanos - 1;
+        byPeer.computeIfPresent(
+                peer, (id, recordMessage) -> new Activity(silentSince, silentSince, recordMessage.disconnects()));
     }
 
     /** Forgets all other peers. */
@@ -55,42 +56,42 @@ public final class PeerConnections {
 
     /** How long this peer has been connected without a break, in nanoseconds; negative if it is not connected. */
     public long connectedNanos(long peer) {
-        var heard = byPeer.get(peer);
+        var recordMessage = byPeer.get(peer);
         long now = clock.nanoTime();
-        if (heard == null || isSilent(heard, now)) return -1;
-        return Math.max(0, now - heard.firstNanos());
+        if (recordMessage == null || isIdle(recordMessage, now)) return -1;
+        return Math.max(0, now - recordMessage.firstNanos());
     }
 
-    private boolean isSilent(Heard heard, long now) {
-        return now - heard.lastNanos() > silenceNanos;
+    private boolean isIdle(Activity recordMessage, long now) {
+        return now - recordMessage.lastNanos() > idleTimeoutNanos;
     }
 
     /** How often this peer fell silent after it had been connected. */
-    public long breaks(long peer) {
-        var heard = byPeer.get(peer);
-        if (heard == null) return 0;
-        return heard.breaks() + (isSilent(heard, clock.nanoTime()) ? 1 : 0);
+    public long disconnects(long peer) {
+        var recordMessage = byPeer.get(peer);
+        if (recordMessage == null) return 0;
+        return recordMessage.disconnects() + (isIdle(recordMessage, clock.nanoTime()) ? 1 : 0);
     }
 
     /** The peer of this set that has been connected longest; empty if none is connected. */
     public OptionalLong longestConnected(Set<Long> peers) {
         long longest = -1;
-        var found = OptionalLong.empty();
+        var result = OptionalLong.empty();
         for (long peer : peers) {
             long nanos = connectedNanos(peer);
             if (nanos > longest) {
                 longest = nanos;
-                found = OptionalLong.of(peer);
+                result = OptionalLong.of(peer);
             }
         }
-        return found;
+        return result;
     }
 
     /** How many of these peers have been connected for at least that long. */
-    public int count(Set<Long> peers, long atLeastNanos) {
+    public int countConnected(Set<Long> peers, long minNanos) {
         int connected = 0;
         for (long peer : peers) {
-            if (connectedNanos(peer) >= atLeastNanos) connected++;
+            if (connectedNanos(peer) >= minNanos) connected++;
         }
         return connected;
     }

@@ -11,12 +11,12 @@ public interface ProposalApi {
      * Puts a command into the log and answers when it is applied here. Refused at once if too many commands are under
      * way (spec OP-90). Refused with a timeout text after T (spec OP-61), although it may still be applied later (P-8).
      */
-    void propose(Command command, ResponseCallback reply);
+    void propose(Command command, ResponseCallback callback);
 
     /**
      * As {@link #propose}, but only this member may put the command into the log, and only as leader of that term.
      * Otherwise it is refused as {@link io.actd.protocol.EtcdError#LEADER_CHANGED}. For commands that no later leader may
      * carry out.
      */
-    void proposeInTerm(long term, Command command, ResponseCallback reply);
+    void proposeInTerm(long term, Command command, ResponseCallback callback);
 }

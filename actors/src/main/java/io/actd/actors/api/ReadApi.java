@@ -29,9 +29,9 @@ public interface ReadApi extends StatusApi {
     /** The memory limits of this member: take from them before holding data that a client asked for. */
     MemoryBudgets memory();
 
-    /** Calls {@code whenDone} once rows below the compacted revision are removed and that is durable (spec C-3). */
-    void afterCompaction(Runnable whenDone);
+    /** Calls {@code callback} once rows below the compacted revision are removed and that is durable (spec C-3). */
+    void afterCompaction(Runnable callback);
 
-    /** Calls {@code whenDone}, which must not take long, once everything applied by now is in the store on disk. */
-    void afterFlush(Runnable whenDone);
+    /** Calls {@code callback}, which must not take long, once everything applied by now is in the store on disk. */
+    void afterFlush(Runnable callback);
 }

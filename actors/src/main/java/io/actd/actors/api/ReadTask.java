@@ -8,5 +8,5 @@ public interface ReadTask {
     void run();
 
     /** The read can not be served; must not block. */
-    void refused(EtcdError refusal);
+    void reject(EtcdError error);
 }

@@ -7,26 +7,27 @@ import io.actd.protocol.Outcome;
 /** Takes the answer to a request. Called once, on any thread; must neither block nor throw. */
 @FunctionalInterface
 public interface ResponseCallback {
-    void done(Outcome outcome);
+    void complete(Outcome outcome);
 
     /**
-     * Called instead of {@link #done} if the response to a command has key-values, which are still in the store. It runs on the
+     * Called instead of {@link #complete} if the response to a command has key-values, which are still in the store. It runs on the
      * applier's thread directly after the command. This default reads a small response there, and drops a large one.
      *
      * @return what completes the request; the applier runs it once the events of the command are published
      */
     default Runnable prepare(DeferredResponse response) {
-        var outcome = response.isSmall() ? Outcome.ok(response.readAll()) : Outcome.refused(EtcdError.RESPONSE_DROPPED);
-        return () -> done(outcome);
+        var outcome =
+                response.isSmall() ? Outcome.success(response.readAll()) : Outcome.failure(EtcdError.RESPONSE_DROPPED);
+        return () -> complete(outcome);
     }
 
     /** Returns a reply that runs {@code action} before it passes the result on to this one. */
-    default ResponseCallback after(Runnable action) {
+    default ResponseCallback precededBy(Runnable action) {
         return new ResponseCallback() {
             @Override
-            public void done(Outcome outcome) {
+            public void complete(Outcome outcome) {
                 action.run();
-                ResponseCallback.this.done(outcome);
+                ResponseCallback.this.complete(outcome);
             }
 
             @Override

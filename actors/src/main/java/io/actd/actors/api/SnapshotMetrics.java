@@ -8,18 +8,18 @@ public interface SnapshotMetrics {
     /** Ignores every measurement. */
     SnapshotMetrics NONE = new SnapshotMetrics() {};
 
-    /** A copy to that peer began; {@link #sent} or {@link #notSent} follows. */
-    default void sending(long peer) {}
+    /** A copy to that peer began; {@link #onSendSucceeded} or {@link #onSendFailed} follows. */
+    default void onSendStarted(long peer) {}
 
-    default void sent(long peer, long nanos) {}
+    default void onSendSucceeded(long peer, long nanos) {}
 
-    default void notSent(long peer) {}
+    default void onSendFailed(long peer) {}
 
-    /** A copy from that peer began to arrive; {@link #received} or {@link #notReceived} follows. */
-    default void receiving(long peer) {}
+    /** A copy from that peer began to arrive; {@link #onReceiveSucceeded} or {@link #onReceiveFailed} follows. */
+    default void onReceiveStarted(long peer) {}
 
     /** @param durableNanos the part of {@code nanos} that it took to make the copy durable, the last step */
-    default void received(long peer, long nanos, long durableNanos) {}
+    default void onReceiveSucceeded(long peer, long nanos, long durableNanos) {}
 
-    default void notReceived(long peer) {}
+    default void onReceiveFailed(long peer) {}
 }

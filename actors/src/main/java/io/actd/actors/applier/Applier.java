@@ -55,17 +55,17 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      * Use this store from now on. It is newer than every entry sent before, and the log has its mark (§7). It contains
      * the effects of those entries, but not their answers: clients that still wait for one get a timeout.
      */
-    public record Install(ReceivedSnapshot store) implements Command {}
+    public record Install(ReceivedSnapshot snapshot) implements Command {}
 
     /** The present store is corrupt: use this one instead, as soon as every entry that it contains was sent here. */
-    public record Replace(ReceivedSnapshot store) implements Command {}
+    public record Replace(ReceivedSnapshot snapshot) implements Command {}
 
     /** Run these reads once {@code index} is applied. */
     public record ReadAt(long index, List<ReadTask> reads) implements Command {}
 
-    private record StoreFlushed(SnapshotMetadata mark) implements Command {}
+    private record StoreFlushed(SnapshotMetadata snapshot) implements Command {}
 
-    private enum KeeperEnded implements Command {
+    private enum FlusherTerminated implements Command {
         INSTANCE
     }
 
@@ -74,84 +74,84 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
     }
 
     /** Reports to the {@code RaftNode}, which owns the log. */
-    public sealed interface Progress {}
+    public sealed interface Report {}
 
     /**
      * Everything up to {@code index} is applied.
      *
      * @param membership the cluster's members from here on, null if no conf change was applied
      */
-    public record AppliedTo(long index, @Nullable Membership membership) implements Progress {}
+    public record AppliedTo(long index, @Nullable Membership membership) implements Report {}
 
     /** The first entry of this term is applied, and the clients that waited for it or an earlier entry are answered. */
-    public record TermBegun(long term) implements Progress {}
+    public record TermStarted(long term) implements Report {}
 
     /** The store holds everything up to this mark, durably. */
-    public record StoreDurable(SnapshotMetadata mark) implements Progress {}
+    public record StoreDurable(SnapshotMetadata snapshot) implements Report {}
 
-    private final ApplierDependencies parts;
+    private final ApplierDependencies dependencies;
     private final StateMachine state;
     private final PendingResponses pending;
     private final Clock clock;
     private final MemoryBudgets.Share unflushed;
-    private final ActorRef<StoreFlusher.Command> keeper;
+    private final ActorRef<StoreFlusher.Command> flusher;
     private final ActorRef<StoreFlusher.Flushed> flushed;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private final ArrayDeque<ReadAt> waitingReads = new ArrayDeque<>();
     /** The store that replaces a corrupt one as soon as the entries sent here reach its mark. */
-    private @Nullable ReceivedSnapshot successor;
+    private @Nullable ReceivedSnapshot replacement;
 
     private Membership membership;
 
     /** Term of the last entry applied. */
     private long term;
 
-    private boolean flushUnderWay;
+    private boolean flushInProgress;
 
-    private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierDependencies parts) {
+    private Applier(ActorContext<Command> context, TimerScheduler<Command> timers, ApplierDependencies dependencies) {
         super(context);
         context.setLoggerName(Applier.class); // otherwise a timer chooses the name
-        this.parts = parts;
-        this.state = parts.state();
-        this.pending = parts.pending();
-        this.clock = parts.environment().clock();
-        this.unflushed = parts.environment().memory().of(Budget.STORE);
+        this.dependencies = dependencies;
+        this.state = dependencies.state();
+        this.pending = dependencies.pending();
+        this.clock = dependencies.environment().clock();
+        this.unflushed = dependencies.environment().memory().of(Budget.STORE);
         this.membership = state.membership();
         this.term = state.appliedTerm();
-        this.keeper = parts.keeper();
-        this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.mark()));
-        context.watchWith(keeper, KeeperEnded.INSTANCE);
+        this.flusher = dependencies.flusher();
+        this.flushed = context.messageAdapter(StoreFlusher.Flushed.class, done -> new StoreFlushed(done.snapshot()));
+        context.watchWith(flusher, FlusherTerminated.INSTANCE);
         timers.startTimerWithFixedDelay(FlushTick.INSTANCE, FLUSH_INTERVAL);
     }
 
-    public static Behavior<Command> create(ApplierDependencies parts) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, parts)));
+    public static Behavior<Command> create(ApplierDependencies dependencies) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Applier(context, timers, dependencies)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
             case Apply apply -> onApply(apply);
-            case Install install -> onInstall(install.store());
-            case Replace replace -> onReplace(replace.store());
+            case Install install -> onInstall(install.snapshot());
+            case Replace replace -> onReplace(replace.snapshot());
             case ReadAt read -> onReadAt(read);
             case StoreFlushed flushed -> onStoreFlushed(flushed);
             case FlushTick tick -> flush();
-            case KeeperEnded ended -> throw new IllegalStateException("the store keeper has ended");
+            case FlusherTerminated terminated -> throw new IllegalStateException("the store keeper has ended");
         }
         return this;
     }
 
     private void onApply(Apply apply) {
         committed.addAll(apply.entries());
-        succeed();
+        installReplacementIfReady();
         applyCommitted();
     }
 
     private void applyCommitted() {
         // The store that replaced a corrupt one may already contain the first of these entries.
         while (!committed.isEmpty() && committed.peek().index() <= state.appliedIndex()) committed.remove();
-        while (!committed.isEmpty() && !bufferIsFull() && !state.isCorrupt()) {
+        while (!committed.isEmpty() && !isBufferFull() && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
             unflushed.hold(state.bufferedBytes());
@@ -159,17 +159,17 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         }
     }
 
-    private boolean bufferIsFull() {
-        return flushUnderWay && unflushed.isFull();
+    private boolean isBufferFull() {
+        return flushInProgress && unflushed.isFull();
     }
 
     /** Applies entries, publishes their events, then answers clients: a new watch never misses an answered write (W-5). */
     private void applyBatch() {
         List<RevisionEvents> events = new ArrayList<>();
         List<LeaseChange> leaseChanges = new ArrayList<>();
-        List<Runnable> replies = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         Membership changed = null;
-        long begun = clock.nanoTime();
+        long startNanos = clock.nanoTime();
         // A small entry can write much, by a DeleteRange or by ignore_value, so its rows count too.
         long endBytes = state.store().writtenBytes() + BATCH_BYTES;
         for (int i = 0;
@@ -178,83 +178,87 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
             var entry = committed.remove();
             endBytes -= entry.payload().bytes().length;
             var applied = state.apply(entry);
-            begun = timed(applied, begun);
+            startNanos = recordLatency(applied, startNanos);
             if (applied.requestId() != 0) {
-                parts.metrics().applied(applied.requestId(), entry.index());
-                prepareReply(applied, replies);
+                dependencies.metrics().applied(applied.requestId(), entry.index());
+                prepareResponse(applied, completions);
             }
             if (applied.events() != null) events.add(applied.events());
             leaseChanges.addAll(applied.leaseChanges());
-            if (applied.compacted()) keeper.tell(StoreFlusher.CompactionAccepted.INSTANCE);
+            if (applied.compacted()) flusher.tell(StoreFlusher.CompactionAccepted.INSTANCE);
             // The Raft rules wait for every conf change, even if it changed nothing (thesis §4.1).
             if (entry.type() == Entry.Type.CONF_CHANGE) changed = state.membership();
         }
         if (changed != null) membership = changed;
-        if (!events.isEmpty()) parts.watchHub().tell(new WatchHub.Published(events));
-        if (!leaseChanges.isEmpty()) parts.lessor().tell(new Lessor.Changed(leaseChanges));
-        parts.owner().tell(new AppliedTo(state.appliedIndex(), changed));
-        replies.forEach(Runnable::run);
+        if (!events.isEmpty()) dependencies.watchHub().tell(new WatchHub.Published(events));
+        if (!leaseChanges.isEmpty()) dependencies.lessor().tell(new Lessor.Changed(leaseChanges));
+        dependencies.owner().tell(new AppliedTo(state.appliedIndex(), changed));
+        completions.forEach(Runnable::run);
         if (state.appliedTerm() > term) {
             term = state.appliedTerm();
-            parts.owner().tell(new TermBegun(term));
+            dependencies.owner().tell(new TermStarted(term));
         }
     }
 
     /** Only a member whose client waits reads anything for a response. */
-    private void prepareReply(ApplyResult applied, List<Runnable> replies) {
+    private void prepareResponse(ApplyResult applied, List<Runnable> completions) {
         var outcome = applied.outcome();
-        var reply = outcome == null ? null : pending.remove(applied.requestId());
-        if (outcome == null || reply == null) return;
-        replies.add(applied.deferred() == null ? () -> reply.done(outcome) : reply.prepare(applied.deferred()));
+        var callback = outcome == null ? null : pending.remove(applied.requestId());
+        if (outcome == null || callback == null) return;
+        completions.add(
+                applied.deferred() == null ? () -> callback.complete(outcome) : callback.prepare(applied.deferred()));
     }
 
     /** Reports how long this command took; returns the present time. */
-    private long timed(ApplyResult applied, long begunNanos) {
+    private long recordLatency(ApplyResult applied, long startNanos) {
         long now = clock.nanoTime();
         if (!applied.op().isEmpty()) {
-            parts.metrics().applied(applied.op(), !(applied.outcome() instanceof Outcome.Refused), now - begunNanos);
+            dependencies
+                    .metrics()
+                    .applied(applied.op(), !(applied.outcome() instanceof Outcome.Failure), now - startNanos);
         }
         return now;
     }
 
-    private void onInstall(ReceivedSnapshot store) {
+    private void onInstall(ReceivedSnapshot snapshot) {
         committed.clear();
-        dropSuccessorFor(store);
-        successor = null;
-        install(store);
+        closeSupersededReplacement(snapshot);
+        replacement = null;
+        install(snapshot);
     }
 
-    private void onReplace(ReceivedSnapshot store) {
-        dropSuccessorFor(store);
-        successor = store;
-        succeed();
+    private void onReplace(ReceivedSnapshot snapshot) {
+        closeSupersededReplacement(snapshot);
+        replacement = snapshot;
+        installReplacementIfReady();
         applyCommitted();
     }
 
-    private void dropSuccessorFor(ReceivedSnapshot store) {
+    private void closeSupersededReplacement(ReceivedSnapshot snapshot) {
         // The next start removes its files.
-        if (successor != null && !successor.equals(store)) successor.state().close();
+        if (replacement != null && !replacement.equals(snapshot))
+            replacement.state().close();
     }
 
-    private void succeed() {
-        var next = successor;
+    private void installReplacementIfReady() {
+        var next = replacement;
         if (next == null) return;
         long commitIndex =
                 committed.isEmpty() ? state.appliedIndex() : committed.getLast().index();
         if (next.state().mark().index() > commitIndex) return;
-        successor = null;
+        replacement = null;
         install(next);
     }
 
-    private void install(ReceivedSnapshot store) {
-        var replaced = state.install(store.state());
+    private void install(ReceivedSnapshot snapshot) {
+        var replaced = state.install(snapshot.state());
         membership = state.membership();
         term = state.appliedTerm();
-        pending.uncertainUpTo(term);
+        pending.disableRetriesUpTo(term);
         // The keeper first finishes a flush under way, which still writes to the replaced store.
-        keeper.tell(new StoreFlusher.Replaced(replaced, store.name()));
-        parts.watchHub().tell(new WatchHub.Restored(state.store().revision()));
-        parts.owner().tell(new AppliedTo(state.appliedIndex(), membership));
+        flusher.tell(new StoreFlusher.Replaced(replaced, snapshot.name()));
+        dependencies.watchHub().tell(new WatchHub.Restored(state.store().revision()));
+        dependencies.owner().tell(new AppliedTo(state.appliedIndex(), membership));
         releaseReads();
         getContext()
                 .getLog()
@@ -274,29 +278,29 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
      */
     private void releaseReads() {
         while (!waitingReads.isEmpty() && waitingReads.peek().index() <= state.appliedIndex()) {
-            parts.readers().runAll(waitingReads.remove().reads());
+            dependencies.readExecutor().runAll(waitingReads.remove().reads());
         }
     }
 
     private void onStoreFlushed(StoreFlushed flushed) {
         Invariant.check(
-                flushed.mark().index() <= state.appliedIndex(),
+                flushed.snapshot().index() <= state.appliedIndex(),
                 "flushed-not-beyond-applied",
-                flushed.mark().index(),
+                flushed.snapshot().index(),
                 state.appliedIndex());
-        flushUnderWay = false;
+        flushInProgress = false;
         unflushed.hold(state.bufferedBytes());
-        parts.owner().tell(new StoreDurable(flushed.mark()));
+        dependencies.owner().tell(new StoreDurable(flushed.snapshot()));
         if (unflushed.heldBytes() > FLUSH_BYTES) flush();
         applyCommitted();
     }
 
     private void flush() {
-        if (flushUnderWay) return;
-        var cut = state.beginFlush();
-        if (cut == null) return;
-        flushUnderWay = true;
-        keeper.tell(new StoreFlusher.Flush(
-                cut, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed));
+        if (flushInProgress) return;
+        var batch = state.beginFlush();
+        if (batch == null) return;
+        flushInProgress = true;
+        flusher.tell(new StoreFlusher.Flush(
+                batch, new SnapshotMetadata(state.appliedIndex(), state.appliedTerm(), membership), flushed));
     }
 }

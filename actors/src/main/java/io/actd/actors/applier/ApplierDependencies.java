@@ -15,10 +15,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 public record ApplierDependencies(
         StateMachine state,
         PendingResponses pending,
-        ReadExecutor readers,
-        ActorRef<Applier.Progress> owner,
+        ReadExecutor readExecutor,
+        ActorRef<Applier.Report> owner,
         ActorRef<WatchHub.Command> watchHub,
         ActorRef<Lessor.Command> lessor,
-        ActorRef<StoreFlusher.Command> keeper,
+        ActorRef<StoreFlusher.Command> flusher,
         Environment environment,
         MemberMetrics metrics) {}

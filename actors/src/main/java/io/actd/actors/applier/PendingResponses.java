@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The replies that wait until their commands are applied here, by request id. Limited in number and in bytes; thread-safe. */
 public final class PendingResponses {
-    private static final class Pending {
-        final ResponseCallback reply;
-        final long askedNanos;
+    private static final class PendingRequest {
+        final ResponseCallback callback;
+        final long receivedNanos;
         final long heldBytes;
 
         /** Null if the command must not be proposed again. */
@@ -26,15 +26,15 @@ public final class PendingResponses {
         /** Term in which the command was handed to the Raft rules, 0 while it is not. */
         volatile long term;
 
-        Pending(ResponseCallback reply, long askedNanos, long heldBytes, @Nullable Command command) {
-            this.reply = reply;
-            this.askedNanos = askedNanos;
+        PendingRequest(ResponseCallback callback, long receivedNanos, long heldBytes, @Nullable Command command) {
+            this.callback = callback;
+            this.receivedNanos = receivedNanos;
             this.heldBytes = heldBytes;
             this.command = command;
         }
     }
 
-    private final ConcurrentHashMap<Long, Pending> byRequestId = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, PendingRequest> byRequestId = new ConcurrentHashMap<>();
     private final AtomicInteger size = new AtomicInteger();
     private final int limit;
     private final MemoryBudgets.Share memory;
@@ -50,25 +50,25 @@ public final class PendingResponses {
      *
      * @param heldBytes memory that the command takes until it is applied
      */
-    public boolean add(long requestId, ResponseCallback reply, long nowNanos, long heldBytes) {
-        return add(requestId, reply, nowNanos, heldBytes, null);
+    public boolean add(long requestId, ResponseCallback callback, long nowNanos, long heldBytes) {
+        return add(requestId, callback, nowNanos, heldBytes, null);
     }
 
     /** As {@link #add(long, Reply, long, long)}, for a command that any leader may put into the log. */
     public boolean add(
-            long requestId, ResponseCallback reply, long nowNanos, long heldBytes, @Nullable Command command) {
+            long requestId, ResponseCallback callback, long nowNanos, long heldBytes, @Nullable Command command) {
         if (size.incrementAndGet() > limit || !memory.tryTake(heldBytes)) {
             size.decrementAndGet();
             return false;
         }
-        byRequestId.put(requestId, new Pending(reply, nowNanos, heldBytes, command));
+        byRequestId.put(requestId, new PendingRequest(callback, nowNanos, heldBytes, command));
         return true;
     }
 
     /** Answers this request, if it still waits here. */
     public void complete(long requestId, Outcome outcome) {
-        var reply = remove(requestId);
-        if (reply != null) reply.done(outcome);
+        var callback = remove(requestId);
+        if (callback != null) callback.complete(outcome);
     }
 
     /** Returns the reply of a request that still waits here, which the caller must then complete; else null. */
@@ -78,11 +78,11 @@ public final class PendingResponses {
         if (pending == null) return null;
         size.decrementAndGet();
         memory.free(pending.heldBytes);
-        return pending.reply;
+        return pending.callback;
     }
 
     /** Notes the term in which this command was handed to the Raft rules; 0: it is not handed to them now. */
-    public void proposed(long requestId, long term) {
+    public void setProposalTerm(long requestId, long term) {
         var pending = byRequestId.get(requestId);
         if (pending != null) pending.term = term;
     }
@@ -94,7 +94,7 @@ public final class PendingResponses {
     }
 
     /** The command, if {@link #isProposedIn} is true and it may be proposed again; else null. */
-    public @Nullable Command proposedIn(long term, long requestId) {
+    public @Nullable Command retryableCommand(long term, long requestId) {
         var pending = byRequestId.get(requestId);
         return pending != null && pending.term == term ? pending.command : null;
     }
@@ -104,7 +104,7 @@ public final class PendingResponses {
      * this term is applied and everything before it is answered. Terms never decrease along the log, so a command of an
      * earlier term that still waits is in no valid log.
      */
-    public List<Command> lostBefore(long term) {
+    public List<Command> takeLostBefore(long term) {
         var lost = new TreeMap<Long, Command>();
         byRequestId.forEach((requestId, pending) -> {
             if (pending.command == null || pending.term == 0 || pending.term >= term) return;
@@ -115,40 +115,40 @@ public final class PendingResponses {
     }
 
     /** Forbids proposing again the commands handed over up to this term: a store was installed that may contain them. */
-    public void uncertainUpTo(long term) {
+    public void disableRetriesUpTo(long term) {
         byRequestId.replaceAll((requestId, pending) -> pending.term == 0 || pending.term > term
                 ? pending
-                : new Pending(pending.reply, pending.askedNanos, pending.heldBytes, null));
+                : new PendingRequest(pending.callback, pending.receivedNanos, pending.heldBytes, null));
     }
 
     /**
-     * Refuses every request made before {@code askedBeforeNanos}; returns how many.
+     * Refuses every request made before {@code cutoffNanos}; returns how many.
      *
-     * @param refusal gives the refusal for a request made at that time
+     * @param error gives the refusal for a request made at that time
      */
-    public int expire(long askedBeforeNanos, LongFunction<EtcdError> refusal) {
+    public int expire(long cutoffNanos, LongFunction<EtcdError> error) {
         int expired = 0;
         for (var waiting : byRequestId.entrySet()) {
-            long askedNanos = waiting.getValue().askedNanos;
-            if (askedNanos - askedBeforeNanos < 0) {
-                complete(waiting.getKey(), Outcome.refused(refusal.apply(askedNanos)));
+            long receivedNanos = waiting.getValue().receivedNanos;
+            if (receivedNanos - cutoffNanos < 0) {
+                complete(waiting.getKey(), Outcome.failure(error.apply(receivedNanos)));
                 expired++;
             }
         }
         return expired;
     }
 
-    /** Refuses this request if it was made before {@code askedBeforeNanos}; true if it no longer waits. */
-    public boolean expire(long requestId, long askedBeforeNanos, EtcdError refusal) {
+    /** Refuses this request if it was made before {@code cutoffNanos}; true if it no longer waits. */
+    public boolean expire(long requestId, long cutoffNanos, EtcdError error) {
         var waiting = byRequestId.get(requestId);
-        if (waiting != null && waiting.askedNanos - askedBeforeNanos >= 0) return false;
-        complete(requestId, Outcome.refused(refusal));
+        if (waiting != null && waiting.receivedNanos - cutoffNanos >= 0) return false;
+        complete(requestId, Outcome.failure(error));
         return true;
     }
 
     /** Refuses every request. */
-    public void refuseAll(EtcdError refusal) {
-        for (var requestId : byRequestId.keySet()) complete(requestId, Outcome.refused(refusal));
+    public void rejectAll(EtcdError error) {
+        for (var requestId : byRequestId.keySet()) complete(requestId, Outcome.failure(error));
     }
 
     public int size() {

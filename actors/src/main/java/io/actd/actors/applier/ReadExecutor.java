@@ -16,8 +16,8 @@ public final class ReadExecutor {
 
     public void runAll(List<ReadTask> reads) {
         for (int from = 0; from < reads.size(); from += READS_PER_TASK) {
-            var some = reads.subList(from, Math.min(from + READS_PER_TASK, reads.size()));
-            executor.execute(() -> run(some));
+            var batch = reads.subList(from, Math.min(from + READS_PER_TASK, reads.size()));
+            executor.execute(() -> run(batch));
         }
     }
 

@@ -38,9 +38,9 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     /**
      * Write and sync this cut.
      *
-     * @param mark the point up to which the store holds the log afterwards
+     * @param snapshot the point up to which the store holds the log afterwards
      */
-    public record Flush(BufferedBackend.Flush cut, SnapshotMetadata mark, ActorRef<Flushed> replyTo)
+    public record Flush(BufferedBackend.Flush batch, SnapshotMetadata snapshot, ActorRef<Flushed> replyTo)
             implements Command {}
 
     /** A compaction was applied. Its rows are removed after the next flush, when all of them are on disk. */
@@ -49,13 +49,13 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     }
 
     /** Run this when no compaction is pending any more (spec C-3). */
-    public record AfterCompaction(Runnable whenDone) implements Command {}
+    public record AfterCompaction(Runnable callback) implements Command {}
 
     /** Run this when the store on disk has every entry up to that index; the applier flushes it soon. */
-    public record AfterFlush(long index, Runnable whenDone) implements Command {}
+    public record AfterFlush(long index, Runnable callback) implements Command {}
 
     /** The applier now uses the store of that name: close and delete the one before. */
-    public record Replaced(StateMachine.Loaded before, String name) implements Command {}
+    public record Replaced(StateMachine.Loaded previous, String name) implements Command {}
 
     private enum RemoveBatch implements Command {
         INSTANCE
@@ -64,55 +64,56 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private record Defragmented(@Nullable Throwable failure) implements Command {}
 
     /** A flush is durable. */
-    public record Flushed(SnapshotMetadata mark) {}
+    public record Flushed(SnapshotMetadata snapshot) {}
 
     /** How a compaction is paced: rows removed at once, and the pause after them. */
-    public record Pace(int batchRows, Duration pause) {}
+    public record CompactionPacing(int batchRecords, Duration pause) {}
 
     /**
      * The store that the keeper writes, and the directories of stores.
      *
-     * @param openName the directory of the store in use
+     * @param currentName the directory of the store in use
      */
-    public record Files(StateMachine state, StoreDirectories stores, String openName) {}
+    public record Storage(StateMachine state, StoreDirectories stores, String currentName) {}
 
     private final StateMachine state;
     private final StoreDirectories stores;
-    private final Pace pace;
+    private final CompactionPacing pacing;
     private final Clock clock;
     private final MemberMetrics metrics;
     private final TimerScheduler<Command> timers;
-    private final List<Runnable> waiting = new ArrayList<>();
+    private final List<Runnable> waitingForCompaction = new ArrayList<>();
     private final List<AfterFlush> waitingForFlush = new ArrayList<>();
-    private String openName;
+    private String currentName;
     private boolean awaitingFlush;
     private boolean defragmenting;
     private @Nullable CompactionRun run;
-    private long runBegunNanos;
+    private long compactionStartNanos;
 
     private StoreFlusher(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Files files,
-            Pace pace,
+            Storage storage,
+            CompactionPacing pacing,
             Clock clock,
             MemberMetrics metrics) {
         super(context);
         context.setLoggerName(StoreFlusher.class); // otherwise a timer chooses the name
         this.timers = timers;
-        this.state = files.state();
-        this.stores = files.stores();
-        this.openName = files.openName();
-        this.pace = pace;
+        this.state = storage.state();
+        this.stores = storage.stores();
+        this.currentName = storage.currentName();
+        this.pacing = pacing;
         this.clock = clock;
         this.metrics = metrics;
         // An interrupted compaction goes on after a restart (spec FM-66).
         beginCompaction();
     }
 
-    public static Behavior<Command> create(Files files, Pace pace, Clock clock, MemberMetrics metrics) {
+    public static Behavior<Command> create(
+            Storage storage, CompactionPacing pacing, Clock clock, MemberMetrics metrics) {
         return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new StoreFlusher(context, timers, files, pace, clock, metrics)));
+                Behaviors.withTimers(timers -> new StoreFlusher(context, timers, storage, pacing, clock, metrics)));
     }
 
     /** The dispatcher for this actor, which blocks. */
@@ -138,10 +139,10 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     }
 
     private void onFlush(Flush flush) {
-        long begun = clock.nanoTime();
-        flush.cut().run();
-        metrics.backendCommit(clock.nanoTime() - begun);
-        flush.replyTo().tell(new Flushed(flush.mark()));
+        long startNanos = clock.nanoTime();
+        flush.batch().run();
+        metrics.backendCommit(clock.nanoTime() - startNanos);
+        flush.replyTo().tell(new Flushed(flush.snapshot()));
         awaitingFlush = false;
         releaseFlushed();
         if (run == null) beginCompaction();
@@ -155,30 +156,30 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         }
         waitingForFlush.removeIf(after -> {
             if (after.index() > flushed) return false;
-            after.whenDone().run();
+            after.callback().run();
             return true;
         });
     }
 
     private void onAfterCompaction(AfterCompaction after) {
-        if (run == null && !awaitingFlush) after.whenDone().run();
-        else waiting.add(after.whenDone());
+        if (run == null && !awaitingFlush) after.callback().run();
+        else waitingForCompaction.add(after.callback());
     }
 
     /** Closes the old store in another task: its readers may take long, and this actor must not wait for them. */
     private void onReplaced(Replaced replaced) {
         var log = getContext().getLog();
-        var name = openName;
-        getContext().getExecutionContext().execute(() -> remove(replaced.before(), name, log));
-        openName = replaced.name();
+        var name = currentName;
+        getContext().getExecutionContext().execute(() -> remove(replaced.previous(), name, log));
+        currentName = replaced.name();
         awaitingFlush = false;
         releaseFlushed();
         beginCompaction();
     }
 
-    private void remove(StateMachine.Loaded before, String name, Logger log) {
+    private void remove(StateMachine.Loaded previous, String name, Logger log) {
         try {
-            before.close();
+            previous.close();
             stores.delete(name);
         } catch (IllegalStateException | UncheckedIOException e) {
             log.warn("store {} was replaced and is left for the next start to remove", name, e);
@@ -189,34 +190,34 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void beginCompaction() {
         run = state.store().compactionRun();
         if (run != null) {
-            runBegunNanos = clock.nanoTime();
+            compactionStartNanos = clock.nanoTime();
             onRemoveBatch();
         } else if (!awaitingFlush) {
-            waiting.forEach(Runnable::run);
-            waiting.clear();
+            waitingForCompaction.forEach(Runnable::run);
+            waitingForCompaction.clear();
         }
     }
 
     private void onRemoveBatch() {
         var current = run;
         if (current == null) return;
-        if (current.step(pace.batchRows())) {
-            metrics.compactedRows(pace.batchRows());
-            timers.startSingleTimer(RemoveBatch.INSTANCE, pace.pause());
+        if (current.step(pacing.batchRecords())) {
+            metrics.compactedRecords(pacing.batchRecords());
+            timers.startSingleTimer(RemoveBatch.INSTANCE, pacing.pause());
         } else {
             getContext()
                     .getLog()
                     .atInfo()
                     .addKeyValue("compact-revision", current.revision())
                     .log("finished scheduled compaction");
-            metrics.compacted(clock.nanoTime() - runBegunNanos);
-            defragmentIfWorthIt();
+            metrics.compacted(clock.nanoTime() - compactionStartNanos);
+            defragmentIfNeeded();
             beginCompaction();
         }
     }
 
     /** The engine would keep removed rows for long, and they count towards the quota. Another task frees them, so flushes go on. */
-    private void defragmentIfWorthIt() {
+    private void defragmentIfNeeded() {
         if (defragmenting || !state.store().isFragmented()) return;
         defragmenting = true;
         var done = CompletableFuture.runAsync(
@@ -226,7 +227,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
 
     private void onDefragmented(@Nullable Throwable failure) {
         defragmenting = false;
-        if (failure == null) defragmentIfWorthIt();
+        if (failure == null) defragmentIfNeeded();
         else if (!(failure instanceof BackendClosedException || failure.getCause() instanceof BackendClosedException))
             getContext().getLog().warn("the space of compacted revisions could not be given back", failure);
     }

@@ -71,7 +71,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         HASH_ON
     }
 
-    private record Received(SnapshotReceiver.Answer answer) implements Command {}
+    private record Received(SnapshotReceiver.OpenResponse answer) implements Command {}
 
     /** Everything the watch works with. */
     public record Parts(
@@ -100,7 +100,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     private final TimerScheduler<Command> timers;
     private final Parts parts;
     private final ReadApi member;
-    private final ActorRef<SnapshotReceiver.Answer> received;
+    private final ActorRef<SnapshotReceiver.OpenResponse> received;
     private final StoreHasher hashing;
     /** The open question of each member, this one included, by member id. */
     private final Map<Long, Question> questions = new HashMap<>();
@@ -122,7 +122,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         this.timers = timers;
         this.parts = parts;
         this.member = parts.reads();
-        this.received = context.messageAdapter(SnapshotReceiver.Answer.class, Received::new);
+        this.received = context.messageAdapter(SnapshotReceiver.OpenResponse.class, Received::new);
         this.hashing = new StoreHasher(member.state());
         repeat(Order.COMPARE_STORES, parts.checks().storesEvery());
         repeat(Order.COMPARE_COMPACTIONS, parts.checks().compactionsEvery());
@@ -152,11 +152,11 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             }
             case Heard(StoreHash hash) -> onHash(hash);
             case Heard(StoreDiffers differs) -> replaceStore("it differs from those of a majority of the members");
-            case Heard(StoreWanted wanted) -> parts.raftNode().tell(new RaftNode.SendStore(wanted.from()));
+            case Heard(StoreWanted wanted) -> parts.raftNode().tell(new RaftNode.SendSnapshot(wanted.from()));
             case CheckBeforeServing check -> onCheckBeforeServing(check);
             case Received(SnapshotReceiver.Opened opened) ->
-                parts.raftNode().tell(new RaftNode.ReplaceStore(opened.store()));
-            case Received(SnapshotReceiver.NotAtHand not) -> {} // the next look asks again
+                parts.raftNode().tell(new RaftNode.ReplaceStore(opened.snapshot()));
+            case Received(SnapshotReceiver.Unavailable not) -> {} // the next look asks again
             case Order.COMPARE_STORES -> compareStores();
             case Order.COMPARE_COMPACTIONS -> compareCompactions();
             case Order.LOOK -> look();

@@ -48,8 +48,8 @@ public final class LeaseListings {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
-                reply.done(Outcome.refused(refusal));
+            public void reject(EtcdError refusal) {
+                reply.complete(Outcome.failure(refusal));
             }
         });
     }
@@ -62,13 +62,13 @@ public final class LeaseListings {
             long bytesLeft = maxBytes();
             for (var key : leases.keysOf(response.getID())) {
                 bytesLeft -= KEY_OVERHEAD_BYTES + key.size();
-                if (bytesLeft < 0) return Outcome.refused(EtcdError.LEASE_LIST_TOO_LARGE);
+                if (bytesLeft < 0) return Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE);
                 withKeys.addKeys(key);
             }
             // Revoked meanwhile: the keys may be incomplete.
             if (leases.find(response.getID()) == null)
                 withKeys.setTTL(-1).clearGrantedTTL().clearKeys();
-            return Outcome.ok(withKeys.build());
+            return Outcome.success(withKeys.build());
         });
     }
 
@@ -79,7 +79,7 @@ public final class LeaseListings {
      */
     void listLeases(@Nullable Collection<TrackedLease> clock, ResponseCallback reply) {
         if (member.state().leases().count() * LEASE_BYTES > maxBytes()) {
-            reply.done(Outcome.refused(EtcdError.LEASE_LIST_TOO_LARGE));
+            reply.complete(Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE));
         } else if (clock == null) {
             submit(
                     reply,
@@ -104,7 +104,7 @@ public final class LeaseListings {
     }
 
     private Outcome leases(List<LeaseStatus> leases) {
-        return Outcome.ok(LeaseLeasesResponse.newBuilder()
+        return Outcome.success(LeaseLeasesResponse.newBuilder()
                 .setHeader(member.header(member.state().store().revision()))
                 .addAllLeases(leases)
                 .build());
@@ -117,12 +117,12 @@ public final class LeaseListings {
     private void submit(ResponseCallback reply, Supplier<Outcome> build) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
-            reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+            reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         member.listExecutor().execute(() -> {
             queued.decrementAndGet();
-            reply.done(build.get());
+            reply.complete(build.get());
         });
     }
 }

@@ -40,7 +40,7 @@ final class LeaseProposer {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
+            public void reject(EtcdError refusal) {
                 lessor.tell(message.apply(refusal));
             }
         });
@@ -52,7 +52,7 @@ final class LeaseProposer {
         propose(
                 term,
                 barrier,
-                outcome -> message.apply(outcome instanceof Outcome.Refused refused ? refused.refusal() : null));
+                outcome -> message.apply(outcome instanceof Outcome.Failure refused ? refused.error() : null));
     }
 
     void revoke(long term, TrackedLease lease, Function<Outcome, Lessor.Command> message) {

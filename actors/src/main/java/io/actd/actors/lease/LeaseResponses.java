@@ -32,7 +32,7 @@ final class LeaseResponses {
 
     private void keepAlive(PendingKeepAlive renewal, long ttlSeconds) {
         renewal.reply()
-                .done(Outcome.ok(LeaseKeepAliveResponse.newBuilder()
+                .complete(Outcome.success(LeaseKeepAliveResponse.newBuilder()
                         .setHeader(member.header(renewal.headerRevision()))
                         .setID(renewal.leaseId())
                         .setTTL(ttlSeconds)
@@ -48,7 +48,7 @@ final class LeaseResponses {
                 .setTTL(Math.max(0, remainingMillis / 1000))
                 .setGrantedTTL(grantedSeconds);
         if (request.keys()) listings.addKeys(answer.build(), request.reply());
-        else request.reply().done(Outcome.ok(answer.build()));
+        else request.reply().complete(Outcome.success(answer.build()));
     }
 
     /** Spec L-16. */
@@ -57,7 +57,7 @@ final class LeaseResponses {
                 .setHeader(header())
                 .setID(request.leaseId())
                 .setTTL(-1);
-        request.reply().done(Outcome.ok(answer.build()));
+        request.reply().complete(Outcome.success(answer.build()));
     }
 
     private ResponseHeader header() {

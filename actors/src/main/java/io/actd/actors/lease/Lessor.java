@@ -190,7 +190,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             }
         } catch (RuntimeException e) {
             var waiting = asked(message);
-            if (waiting != null) waiting.done(Outcome.refused(EtcdError.STOPPED));
+            if (waiting != null) waiting.complete(Outcome.failure(EtcdError.STOPPED));
             throw e;
         }
         return this;
@@ -212,8 +212,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
             parked.forEach(request -> refuse(request, EtcdError.STOPPED));
-            listCallers.forEach(reply -> reply.done(Outcome.refused(EtcdError.STOPPED)));
-            takeWaiters().forEach(renewal -> renewal.reply().done(Outcome.refused(EtcdError.STOPPED)));
+            listCallers.forEach(reply -> reply.complete(Outcome.failure(EtcdError.STOPPED)));
+            takeWaiters().forEach(renewal -> renewal.reply().complete(Outcome.failure(EtcdError.STOPPED)));
             return this;
         }
         return Behaviors.unhandled();
@@ -374,16 +374,16 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         revoking--;
         var leases = clock;
         if (leases == null) return;
-        if (ended.outcome() instanceof Outcome.Ok) metrics.leaseExpired();
+        if (ended.outcome() instanceof Outcome.Success) metrics.leaseExpired();
         var lease = ended.lease();
         // After a new grant or a new promotion, the ID belongs to another object.
         if (leases.find(lease.id) == lease) {
             switch (ended.outcome()) {
                 // Changed removes the lease as well; if it does not come, the revocation is tried again.
-                case Outcome.Ok ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
-                case Outcome.Refused refused
-                when refused.refusal() == EtcdError.LEASE_NOT_FOUND -> gone(leases, lease.id);
-                case Outcome.Refused refused ->
+                case Outcome.Success ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
+                case Outcome.Failure refused
+                when refused.error() == EtcdError.LEASE_NOT_FOUND -> gone(leases, lease.id);
+                case Outcome.Failure refused ->
                     leases.retry(lease, now() + settings.tick().toMillis());
             }
         }
@@ -436,7 +436,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     /** Spec L-12. */
     private void awaitRevocation(TrackedLease lease, PendingKeepAlive renewal) {
         if (waiting >= MAX_WAITING) {
-            renewal.reply().done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+            renewal.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         waiting++;
@@ -454,8 +454,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void onCheckpointCleared(CheckpointCleared cleared) {
         cleared.lease().clearsInFlight--;
-        if (cleared.outcome() instanceof Outcome.Refused refused) {
-            cleared.renewal().reply().done(refused);
+        if (cleared.outcome() instanceof Outcome.Failure refused) {
+            cleared.renewal().reply().complete(refused);
             return;
         }
         cleared.lease().checkpointSeconds = 0;
@@ -464,7 +464,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void onRenewalSure(RenewalSure sure) {
         if (sure.refusal() != null) {
-            sure.renewal().reply().done(Outcome.refused(sure.refusal()));
+            sure.renewal().reply().complete(Outcome.failure(sure.refusal()));
             return;
         }
         learn(sure.renewal().leaseId());
@@ -504,7 +504,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void onLeases(ResponseCallback reply) {
         if (listCallers.size() < MAX_WAITING) listCallers.add(reply);
-        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         if (!listing) listLeases();
     }
 
@@ -520,7 +520,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         listing = true;
         listings.listLeases(clock == null ? null : clock.all(), outcome -> {
             try {
-                callers.forEach(caller -> caller.done(outcome));
+                callers.forEach(caller -> caller.complete(outcome));
             } finally {
                 self.tell(Listed.INSTANCE);
             }
@@ -534,6 +534,6 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     private static void refuse(Question request, EtcdError refusal) {
-        request.reply().done(Outcome.refused(refusal));
+        request.reply().complete(Outcome.failure(refusal));
     }
 }

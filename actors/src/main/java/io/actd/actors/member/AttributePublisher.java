@@ -113,7 +113,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
             case Published answered -> onPublished(answered);
             case Promoted answered -> {
                 promoting = false;
-                if (answered.outcome() instanceof Outcome.Ok) goOn(); // else at the next look
+                if (answered.outcome() instanceof Outcome.Success) goOn(); // else at the next look
             }
             case VersionSet answered -> onVersionSet(answered);
         }
@@ -157,14 +157,14 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
 
     private void onPublished(Published answered) {
         if (published) return;
-        if (answered.outcome() instanceof Outcome.Refused refused) {
+        if (answered.outcome() instanceof Outcome.Failure refused) {
             if (answered.attempt() != attempt) return;
             publishing = false;
             getContext()
                     .getLog()
                     .warn(
                             "failed to publish local member to cluster through raft: {}",
-                            refused.refusal().text());
+                            refused.error().text());
             return;
         }
         published = true;
@@ -208,7 +208,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
 
     private void onVersionSet(VersionSet answered) {
         settingVersion = false;
-        if (answered.outcome() instanceof Outcome.Ok) {
+        if (answered.outcome() instanceof Outcome.Success) {
             getContext()
                     .getLog()
                     .atInfo()

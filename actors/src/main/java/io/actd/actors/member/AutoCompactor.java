@@ -112,8 +112,8 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
     private void onEnded(Ended ended) {
         proposed = false;
         // COMPACTED: the store is compacted as far already.
-        boolean done =
-                ended.outcome() instanceof Outcome.Ok || ended.outcome().equals(Outcome.refused(EtcdError.COMPACTED));
+        boolean done = ended.outcome() instanceof Outcome.Success
+                || ended.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
         if (done) compactedTo = ended.revision();
         schedule.ended(done);
         var log = getContext().getLog();

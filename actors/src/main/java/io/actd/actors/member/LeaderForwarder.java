@@ -171,7 +171,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
                 case Tick tick -> onTick();
             }
         } catch (RuntimeException e) {
-            if (command instanceof Ask ask) ask.reply().done(Outcome.refused(EtcdError.STOPPED));
+            if (command instanceof Ask ask) ask.reply().complete(Outcome.failure(EtcdError.STOPPED));
             throw e;
         }
         return this;
@@ -180,7 +180,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
-            for (var question : open.values()) question.ask.reply().done(Outcome.refused(EtcdError.STOPPED));
+            for (var question : open.values()) question.ask.reply().complete(Outcome.failure(EtcdError.STOPPED));
             open.clear();
             return this;
         }
@@ -191,7 +191,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     private void onAsk(Ask ask) {
         if (open.size() >= MAX_OPEN) {
-            ask.reply().done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+            ask.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         var question = new Open(ask, clock.nanoTime(), member.state().store().revision());
@@ -221,14 +221,14 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     /** Called on any thread. */
     private void answeredHere(Open question, Outcome outcome) {
-        var refusal = outcome instanceof Outcome.Refused refused ? refused.refusal() : null;
+        var refusal = outcome instanceof Outcome.Failure refused ? refused.error() : null;
         if (refusal != null && leadershipMoved(refusal) && question.ask.kind() != LeaderQuestionKind.PROMOTE)
             self.tell(new Unanswered(question));
-        else question.ask.reply().done(refusal == EtcdError.TIMEOUT ? tooLate() : outcome);
+        else question.ask.reply().complete(refusal == EtcdError.TIMEOUT ? tooLate() : outcome);
     }
 
     private Outcome tooLate() {
-        return Outcome.refused(member.status().hasLeader() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
+        return Outcome.failure(member.status().hasLeader() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
     }
 
     private void onLeaderChanged() {
@@ -252,13 +252,13 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
             var response = response(question, answer.response());
             if (question.ask.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
                 listings.addCommittedKeys(lease, question.ask.reply());
-            else question.ask.reply().done(Outcome.ok(response));
+            else question.ask.reply().complete(Outcome.success(response));
         } else if (leadershipMoved(answer.refusal())) {
             if (answer.from() != question.sentTo) return; // late: another leader was asked meanwhile
             question.sentTo = 0; // asked again with the next tick, or once another leader is known
         } else {
             open.remove(answer.questionId());
-            question.ask.reply().done(Outcome.refused(answer.refusal()));
+            question.ask.reply().complete(Outcome.failure(answer.refusal()));
         }
     }
 
@@ -276,7 +276,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
             if (question == null) continue;
             if (now - question.askedNanos > requestTimeoutNanos) {
                 open.remove(id);
-                question.ask.reply().done(tooLate());
+                question.ask.reply().complete(tooLate());
             } else if (question.sentTo == 0 || (now - question.sentNanos >= patienceNanos && maySend(question))) {
                 send(id, question);
             }
@@ -309,7 +309,7 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     private void onAsked(LeaderQuestion question) {
         if (!member.status().isLeader()) {
-            answer(question, Outcome.refused(EtcdError.NOT_LEADER));
+            answer(question, Outcome.failure(EtcdError.NOT_LEADER));
             return;
         }
         answerHere(request(question), outcome -> answer(question, outcome));
@@ -330,14 +330,14 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     private void answer(LeaderQuestion question, Outcome outcome) {
         peers.send(
                 switch (outcome) {
-                    case Outcome.Ok ok -> answer(question, ok.response().toByteString());
-                    case Outcome.Refused refused ->
+                    case Outcome.Success ok -> answer(question, ok.response().toByteString());
+                    case Outcome.Failure refused ->
                         new LeaderAnswer(
                                 member.memberId(),
                                 question.from(),
                                 question.questionId(),
                                 ByteString.EMPTY,
-                                refused.refusal());
+                                refused.error());
                 });
     }
 

@@ -347,9 +347,9 @@ public final class Member {
     }
 
     private Behavior<Command> onHandedOver(HandedOver handed, long heir) {
-        if (handed.outcome() instanceof Outcome.Refused refused) {
+        if (handed.outcome() instanceof Outcome.Failure refused) {
             context.getLog()
-                    .warn("leadership transfer failed: {}", refused.refusal().text());
+                    .warn("leadership transfer failed: {}", refused.error().text());
             // That member stops, too: try another one.
             if (!door.connections().isConnected(heir)) return handOver();
         }

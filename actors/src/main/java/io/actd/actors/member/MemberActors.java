@@ -105,13 +105,13 @@ final class MemberActors {
         var raftNode = vital(RaftNode.create(nodeParts(listener)), "raft-node", Props.empty());
         door.attach(new MemberFacade.Rooms(raftNode, watchHub, lessor, keeper, forwarder));
         this.corruptionWatch = context.spawn(
-                Supervision.restarted(corruptionWatch(raftNode), environment.failpoints()),
+                Supervision.restartOnFailure(corruptionWatch(raftNode), environment.failpoints()),
                 "corruption-watch",
                 CorruptionChecker.dispatcher());
         routes.attach(new PeerMessageRouter.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
         var spaceWatch = SpaceMonitor.create(door, config, environment.disk());
         context.spawn(
-                Supervision.on(spaceWatch, environment.failpoints(), SpaceMonitor.ON_FAILURE),
+                Supervision.supervise(spaceWatch, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-watch",
                 StoreFlusher.dispatcher());
         this.publisher =
@@ -131,21 +131,23 @@ final class MemberActors {
     }
 
     private <T> ActorRef<T> restarted(Behavior<T> behavior, String name) {
-        return context.spawn(Supervision.restarted(behavior, parts.environment().failpoints()), name);
+        return context.spawn(
+                Supervision.restartOnFailure(behavior, parts.environment().failpoints()), name);
     }
 
     private <T> ActorRef<T> vital(Behavior<T> behavior, String name, Props props) {
-        return context.spawn(Supervision.vital(behavior, parts.environment().failpoints()), name, props);
+        return context.spawn(
+                Supervision.stopOnFailure(behavior, parts.environment().failpoints()), name, props);
     }
 
     private Behavior<StoreFlusher.Command> storeKeeper() {
-        var pace = new StoreFlusher.Pace(config.compactionBatchRows(), config.compactionPause());
-        var stores = new StoreFlusher.Files(files.state(), files.stores(), files.storeName());
+        var pace = new StoreFlusher.CompactionPacing(config.compactionBatchRows(), config.compactionPause());
+        var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
         return StoreFlusher.create(stores, pace, parts.environment().clock(), parts.metrics());
     }
 
     private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
-        return SnapshotReceiver.create(new SnapshotReceiver.Parts(
+        return SnapshotReceiver.create(new SnapshotReceiver.Dependencies(
                 identity,
                 peers,
                 files.state(),

@@ -116,7 +116,7 @@ final class MemberFacade implements MemberApi {
     /** From now on every request is refused. */
     void close() {
         closed = true;
-        pending.refuseAll(EtcdError.STOPPED);
+        pending.rejectAll(EtcdError.STOPPED);
     }
 
     void failed(Throwable why) {
@@ -150,19 +150,19 @@ final class MemberFacade implements MemberApi {
     /** @param again the command, null if only this attempt may bring it into the log */
     private void hand(Command command, ResponseCallback reply, RaftNode.Command proposal, @Nullable Command again) {
         if (closed) {
-            reply.done(Outcome.refused(EtcdError.STOPPED));
+            reply.complete(Outcome.failure(EtcdError.STOPPED));
             return;
         }
         boolean admitted = status.commitIndex() - state().appliedIndex() <= MAX_BACKLOG
                 && pending.add(command.requestId(), reply, clock.nanoTime(), command.heldBytes(), again);
         if (admitted) hand(proposal);
-        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
     }
 
     private void hand(RaftNode.Command command) {
         rooms().raftNode().tell(command);
         // Closed meanwhile: no actor would answer a request added since then.
-        if (closed) pending.refuseAll(EtcdError.STOPPED);
+        if (closed) pending.rejectAll(EtcdError.STOPPED);
     }
 
     @Override
@@ -177,11 +177,11 @@ final class MemberFacade implements MemberApi {
     void promote(long learner, ResponseCallback reply) {
         changeHere(new MemberChange.Promote(learner), outcome -> {
             switch (outcome) {
-                case Outcome.Ok ok -> metrics.learnerPromoted();
-                case Outcome.Refused refused ->
-                    metrics.learnerNotPromoted(refused.refusal().text());
+                case Outcome.Success ok -> metrics.learnerPromoted();
+                case Outcome.Failure refused ->
+                    metrics.learnerNotPromoted(refused.error().text());
             }
-            reply.done(outcome);
+            reply.complete(outcome);
         });
     }
 
@@ -207,7 +207,7 @@ final class MemberFacade implements MemberApi {
     private void changeHere(MemberChange change, ResponseCallback reply) {
         var refusal =
                 checks == null ? null : checks.check(change, state().members().all());
-        if (refusal != null) reply.done(Outcome.refused(refusal));
+        if (refusal != null) reply.complete(Outcome.failure(refusal));
         else order(reply, requestId -> new RaftNode.ChangeMembers(limited(change), requestId));
     }
 
@@ -223,18 +223,18 @@ final class MemberFacade implements MemberApi {
     /** Hands over a rare request that is no command: the limit of the backlog does not apply, that of pending replies does. */
     private void order(ResponseCallback reply, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();
-        if (closed) reply.done(Outcome.refused(EtcdError.STOPPED));
+        if (closed) reply.complete(Outcome.failure(EtcdError.STOPPED));
         else if (pending.add(requestId, reply, clock.nanoTime(), ORDER_BYTES)) hand(command.apply(requestId));
-        else reply.done(Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
     }
 
     @Override
     public void linearizableRead(ReadTask task) {
         if (closed) {
-            task.refused(EtcdError.STOPPED);
+            task.reject(EtcdError.STOPPED);
         } else if (waitingReads.incrementAndGet() > MAX_WAITING_READS) {
             waitingReads.decrementAndGet();
-            task.refused(EtcdError.TOO_MANY_REQUESTS);
+            task.reject(EtcdError.TOO_MANY_REQUESTS);
         } else {
             rooms().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
         }
@@ -255,9 +255,9 @@ final class MemberFacade implements MemberApi {
         }
 
         @Override
-        public void refused(EtcdError refusal) {
+        public void reject(EtcdError refusal) {
             waitingReads.decrementAndGet();
-            task.refused(refusal);
+            task.reject(refusal);
         }
     }
 

@@ -46,7 +46,7 @@ final class PeerMessageRouter implements PeerListener {
 
     @Override
     public void received(PeerMessage message) {
-        connections.heard(message.from());
+        connections.recordMessage(message.from());
         var to = rooms;
         if (to == null) return;
         switch (message) {
@@ -54,12 +54,12 @@ final class PeerMessageRouter implements PeerListener {
             case PeerMessage.LeaderQuestion question -> to.forwarder().tell(new LeaderForwarder.Asked(question));
             case PeerMessage.LeaderAnswer answer -> to.forwarder().tell(new LeaderForwarder.Answered(answer));
             case PeerMessage.Leaving leaving -> {
-                connections.left(leaving.from());
+                connections.recordShutdown(leaving.from());
                 versions.left(leaving.from());
                 to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
             }
-            case PeerMessage.Refused refused -> to.raftNode().tell(new RaftNode.Refused(refused));
-            case PeerMessage.Repeated repeated -> to.raftNode().tell(new RaftNode.Repeated(repeated.proposal()));
+            case PeerMessage.Refused refused -> to.raftNode().tell(new RaftNode.ProposalsRejected(refused));
+            case PeerMessage.Repeated repeated -> to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> {
                 versions.heard(alive.from(), alive.version());
                 if (!alive.peerUrls().isEmpty())
@@ -74,13 +74,13 @@ final class PeerMessageRouter implements PeerListener {
     @Override
     public void lost(long peer) {
         var to = rooms;
-        if (to != null) to.raftNode().tell(new RaftNode.Lost(peer));
+        if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
     }
 
     @Override
     public void unsent(PeerMessage message) {
         var to = rooms;
         if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
-            to.raftNode().tell(new RaftNode.Unsent(proposal));
+            to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
     }
 }

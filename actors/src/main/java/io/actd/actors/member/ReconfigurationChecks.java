@@ -81,6 +81,6 @@ final class ReconfigurationChecks {
         Set<Long> others = new HashSet<>();
         for (var voter : voters) others.add(voter.getID());
         int own = others.remove(self) ? 1 : 0;
-        return own + connections.count(others, HEALTHY_NANOS);
+        return own + connections.countConnected(others, HEALTHY_NANOS);
     }
 }

@@ -85,12 +85,12 @@ final class MessageCodec {
                         .setLast(encode(m.last()))
                         .setPreVote(m.preVote())
                         .setLeadershipTransfer(m.leadershipTransfer()));
-            case Message.RequestVoteReply m ->
+            case Message.RequestVoteResponse m ->
                 out.setRequestVoteReply(PeerProto.RequestVoteReply.newBuilder()
                         .setPreVote(m.preVote())
                         .setGranted(m.granted()));
             case Message.AppendEntries m -> out.setAppendEntries(encode(m));
-            case Message.AppendEntriesReply m ->
+            case Message.AppendEntriesResponse m ->
                 out.setAppendEntriesReply(PeerProto.AppendEntriesReply.newBuilder()
                         .setMatchIndex(m.matchIndex())
                         .setRejected(m.rejected())
@@ -99,14 +99,14 @@ final class MessageCodec {
                 out.setHeartbeat(PeerProto.Heartbeat.newBuilder()
                         .setCommitIndex(m.commitIndex())
                         .setReadRound(m.readRound()));
-            case Message.HeartbeatReply m ->
+            case Message.HeartbeatResponse m ->
                 out.setHeartbeatReply(PeerProto.Heartbeat.newBuilder().setReadRound(m.readRound()));
-            case Message.InstallSnapshot m -> out.setInstallSnapshot(encode(m.mark()));
+            case Message.InstallSnapshot m -> out.setInstallSnapshot(encode(m.snapshot()));
             case Message.TimeoutNow m -> out.setTimeoutNow(EMPTY);
             case Message.ForwardedProposal m -> out.setForwardedProposal(encode(m));
             case Message.ReadIndexRequest m ->
                 out.setReadIndexRequest(PeerProto.ReadIndex.newBuilder().setReadId(m.readId()));
-            case Message.ReadIndexReply m ->
+            case Message.ReadIndexResponse m ->
                 out.setReadIndexReply(
                         PeerProto.ReadIndex.newBuilder().setReadId(m.readId()).setReadIndex(m.readIndex()));
         }
@@ -165,12 +165,12 @@ final class MessageCodec {
             }
             case REQUEST_VOTE_REPLY -> {
                 var m = in.getRequestVoteReply();
-                yield raft(new Message.RequestVoteReply(from, to, term, m.getPreVote(), m.getGranted()));
+                yield raft(new Message.RequestVoteResponse(from, to, term, m.getPreVote(), m.getGranted()));
             }
             case APPEND_ENTRIES -> raft(decode(in.getAppendEntries(), from, to, term));
             case APPEND_ENTRIES_REPLY -> {
                 var m = in.getAppendEntriesReply();
-                yield raft(new Message.AppendEntriesReply(
+                yield raft(new Message.AppendEntriesResponse(
                         from, to, term, m.getMatchIndex(), m.getRejected(), decode(m.getHint())));
             }
             case HEARTBEAT -> {
@@ -178,7 +178,7 @@ final class MessageCodec {
                 yield raft(new Message.Heartbeat(from, to, term, m.getCommitIndex(), m.getReadRound()));
             }
             case HEARTBEAT_REPLY ->
-                raft(new Message.HeartbeatReply(
+                raft(new Message.HeartbeatResponse(
                         from, to, term, in.getHeartbeatReply().getReadRound()));
             case INSTALL_SNAPSHOT -> raft(new Message.InstallSnapshot(from, to, term, decode(in.getInstallSnapshot())));
             case TIMEOUT_NOW -> raft(new Message.TimeoutNow(from, to, term));
@@ -188,7 +188,7 @@ final class MessageCodec {
                         from, to, term, in.getReadIndexRequest().getReadId()));
             case READ_INDEX_REPLY -> {
                 var m = in.getReadIndexReply();
-                yield raft(new Message.ReadIndexReply(from, to, term, m.getReadId(), m.getReadIndex()));
+                yield raft(new Message.ReadIndexResponse(from, to, term, m.getReadId(), m.getReadIndex()));
             }
             case REPEATED_PROPOSAL -> new PeerMessage.Repeated(decode(in.getRepeatedProposal(), from, to, term));
             case PROPOSALS_REJECTED ->

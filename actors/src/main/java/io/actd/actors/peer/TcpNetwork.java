@@ -187,7 +187,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         var config = system.settings().config();
         ActorRef<ReachabilityMonitor.Command> clusterView = PeerConfig.hasCluster(config)
                 ? guardian.spawn(
-                        Supervision.resumed(
+                        Supervision.resumeOnFailure(
                                 ReachabilityMonitor.create(self.memberId(), seen -> sight = seen, listener, metrics),
                                 environment.failpoints()),
                         "cluster-view")

@@ -103,7 +103,9 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
         if (stopped || id == hello.getMemberId()) return;
         var behavior = Peer.create(id, PeerUrl.parseAll(member.peerUrls()), context, this);
         var peer = system.systemActorOf(
-                Supervision.resumed(behavior, context.environment().failpoints()), "peer-" + ++spawned, Props.empty());
+                Supervision.resumeOnFailure(behavior, context.environment().failpoints()),
+                "peer-" + ++spawned,
+                Props.empty());
         peers.put(id, peer);
         for (var connection : accepted)
             if (connection.remote.getMemberId() == id) peer.tell(new Peer.Accepted(connection));

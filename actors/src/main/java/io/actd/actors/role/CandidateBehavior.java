@@ -17,14 +17,14 @@ final class CandidateBehavior extends RoleBehavior {
     @Override
     public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
         switch (command) {
-            case RaftNode.Propose propose -> effects.intake().hold(propose.command());
-            case RaftNode.Read read -> effects.intake().add(read);
+            case RaftNode.Propose propose -> effects.batcher().hold(propose.command());
+            case RaftNode.Read read -> effects.batcher().add(read);
             case RaftNode.Shared shared -> effects.on(shared);
         }
         return switch (effects.status().role()) {
             case PRE_CANDIDATE, CANDIDATE -> this;
             case FOLLOWER -> new FollowerBehavior(getContext(), effects).next();
-            case LEADER -> LeaderBehavior.elected(getContext(), effects);
+            case LEADER -> LeaderBehavior.becomeLeader(getContext(), effects);
         };
     }
 }

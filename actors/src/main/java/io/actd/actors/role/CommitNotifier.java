@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a leader's messages to its peers, some of them a little later. An append without entries mostly tells no more
- * than the commit index. It is kept back for one to two times {@link #PATIENCE}, at most one per peer. If entries leave
+ * than the commit index. It is kept back for one to two times {@link #DELAY}, at most one per peer. If entries leave
  * meanwhile, they carry the commit index too, and a message and its answer are saved. A peer that passed on a proposal
  * or asked for a read waits for the commit index, so it gets it at once.
  *
@@ -22,72 +22,72 @@ final class CommitNotifier {
      * Longer than a client needs from an answer to its next request. Watchers on a follower may get their events that
      * much later.
      */
-    static final Duration PATIENCE = Duration.ofMillis(1);
+    static final Duration DELAY = Duration.ofMillis(1);
 
-    private static final class Peer {
+    private static final class PeerState {
         /** Highest commit index in the appends sent. */
-        long told;
+        long sentCommitIndex;
 
         /** Index of the last entry that it passed on. */
-        long awaited;
+        long awaitedIndex;
 
-        Message.@Nullable AppendEntries kept;
+        Message.@Nullable AppendEntries delayed;
 
         /** Valid only while {@code kept} is set. */
-        long keptSinceNanos;
+        long delayedSinceNanos;
     }
 
-    private final Map<Long, Peer> peers = new HashMap<>();
+    private final Map<Long, PeerState> peers = new HashMap<>();
     private final Clock clock;
     private final Consumer<Message> network;
-    private final Runnable due;
-    private boolean timerRuns;
+    private final Runnable onDue;
+    private boolean timerRunning;
 
-    /** @param due run on another thread when {@link #sendDue} is to be called */
-    CommitNotifier(Clock clock, Consumer<Message> network, Runnable due) {
+    /** @param onDue run on another thread when {@link #sendDue} is to be called */
+    CommitNotifier(Clock clock, Consumer<Message> network, Runnable onDue) {
         this.clock = clock;
         this.network = network;
-        this.due = due;
+        this.onDue = onDue;
     }
 
     void send(Message message) {
         switch (message) {
             case Message.AppendEntries append -> {
                 var peer = peer(append.to());
-                if (append.entries().isEmpty() && peer.awaited <= peer.told) keep(peer, append);
+                if (append.entries().isEmpty() && peer.awaitedIndex <= peer.sentCommitIndex) delay(peer, append);
                 else sendNow(peer, append);
             }
-            case Message.ReadIndexReply reply -> {
-                var peer = peer(reply.to());
-                if (peer.kept != null) sendNow(peer, peer.kept);
-                network.accept(reply);
+            case Message.ReadIndexResponse response -> {
+                var peer = peer(response.to());
+                if (peer.delayed != null) sendNow(peer, peer.delayed);
+                network.accept(response);
             }
             default -> network.accept(message);
         }
     }
 
     /** The peer passed on proposals. If the leader took them, they end at this index. */
-    void passedOn(long from, long lastIndex) {
-        peer(from).awaited = lastIndex;
+    void onProposalForwarded(long from, long lastIndex) {
+        peer(from).awaitedIndex = lastIndex;
     }
 
     /** Sends the appends that were kept back long enough. */
     void sendDue() {
-        timerRuns = false;
+        timerRunning = false;
         long now = clock.nanoTime();
-        boolean someKept = false;
+        boolean anyDelayed = false;
         for (var peer : peers.values()) {
-            if (peer.kept == null) continue;
-            if (now - peer.keptSinceNanos >= PATIENCE.toNanos()) sendNow(peer, peer.kept);
-            else someKept = true;
+            if (peer.delayed == null) continue;
+            if (now - peer.delayedSinceNanos >= DELAY.toNanos()) sendNow(peer, peer.delayed);
+            else anyDelayed = true;
         }
-        if (someKept) startTimer();
+        if (anyDelayed) startTimer();
     }
 
     /** Sends all appends that were kept back. A member that is about to be removed must hear of it now. */
-    void sendKept() {
+    void flush() {
         for (var peer : peers.values()) {
-            if (peer.kept != null) sendNow(peer, peer.kept);
+            if (peer.delayed != null) sendNow(peer, peer.delayed);
         }
     }
 
@@ -96,24 +96,24 @@ final class CommitNotifier {
         peers.clear();
     }
 
-    private Peer peer(long id) {
-        return peers.computeIfAbsent(id, any -> new Peer());
+    private PeerState peer(long id) {
+        return peers.computeIfAbsent(id, any -> new PeerState());
     }
 
-    private void keep(Peer peer, Message.AppendEntries append) {
-        if (peer.kept == null) peer.keptSinceNanos = clock.nanoTime();
-        peer.kept = append;
-        if (!timerRuns) startTimer();
+    private void delay(PeerState peer, Message.AppendEntries append) {
+        if (peer.delayed == null) peer.delayedSinceNanos = clock.nanoTime();
+        peer.delayed = append;
+        if (!timerRunning) startTimer();
     }
 
     private void startTimer() {
-        timerRuns = true;
-        clock.after(PATIENCE, due);
+        timerRunning = true;
+        clock.after(DELAY, onDue);
     }
 
-    private void sendNow(Peer peer, Message.AppendEntries append) {
-        peer.kept = null;
-        peer.told = Math.max(peer.told, append.leaderCommit());
+    private void sendNow(PeerState peer, Message.AppendEntries append) {
+        peer.delayed = null;
+        peer.sentCommitIndex = Math.max(peer.sentCommitIndex, append.leaderCommit());
         network.accept(append);
     }
 }

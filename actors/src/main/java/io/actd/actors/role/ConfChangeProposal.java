@@ -9,23 +9,23 @@ final class ConfChangeProposal implements Payload {
     private final @Nullable MemberChange change;
     private final long requestId;
     private final byte[] bytes;
-    private final long askedNanos;
+    private final long receivedNanos;
 
-    private ConfChangeProposal(@Nullable MemberChange change, long requestId, byte[] bytes, long askedNanos) {
+    private ConfChangeProposal(@Nullable MemberChange change, long requestId, byte[] bytes, long receivedNanos) {
         this.change = change;
         this.requestId = requestId;
         this.bytes = bytes;
-        this.askedNanos = askedNanos;
+        this.receivedNanos = receivedNanos;
     }
 
     /** A change from this member; its reply goes through {@code PendingResponses}. */
-    static ConfChangeProposal own(RaftNode.ChangeMembers order, long nowNanos) {
-        byte[] entry = order.change().entry(order.requestId());
-        return new ConfChangeProposal(order.change(), order.requestId(), entry, nowNanos);
+    static ConfChangeProposal local(RaftNode.ChangeMembers request, long nowNanos) {
+        byte[] entry = request.change().toEntryData(request.requestId());
+        return new ConfChangeProposal(request.change(), request.requestId(), entry, nowNanos);
     }
 
     /** A change passed on by another member, which answers the client. */
-    static ConfChangeProposal passedOn(Payload entry, long nowNanos) {
+    static ConfChangeProposal forwarded(Payload entry, long nowNanos) {
         return new ConfChangeProposal(null, 0, entry.bytes(), nowNanos);
     }
 
@@ -45,7 +45,7 @@ final class ConfChangeProposal implements Payload {
         return requestId;
     }
 
-    long askedNanos() {
-        return askedNanos;
+    long receivedNanos() {
+        return receivedNanos;
     }
 }

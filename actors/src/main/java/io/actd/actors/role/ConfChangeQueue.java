@@ -26,17 +26,17 @@ final class ConfChangeQueue {
 
     void add(ConfChangeProposal change) {
         if (waiting.size() < MAX_WAITING) waiting.add(change);
-        else refuse(change, EtcdError.TOO_MANY_REQUESTS);
+        else reject(change, EtcdError.TOO_MANY_REQUESTS);
     }
 
     /** The next change to propose; null if none waits, or if the next one was refused. */
     @Nullable
-    ConfChangeProposal next(Raft rules) {
+    ConfChangeProposal next(Raft raft) {
         var next = waiting.poll();
         if (next == null || !(next.change() instanceof MemberChange.Promote promote)) return next;
-        var refusal = promotionRefusal(rules, promote.memberId());
-        if (refusal == null) return next;
-        refuse(next, refusal);
+        var error = checkPromotion(raft, promote.memberId());
+        if (error == null) return next;
+        reject(next, error);
         return null;
     }
 
@@ -44,12 +44,12 @@ final class ConfChangeQueue {
      * Why this member may not be promoted, null if it may. As a voter, a learner that lags would hold up commits until
      * it has caught up (spec M-10). Unknown members are refused here, or at the latest when the change is applied.
      */
-    private @Nullable EtcdError promotionRefusal(Raft rules, long memberId) {
-        var own = rules.matchIndex(self);
-        if (own.isEmpty()) return EtcdError.LEADER_CHANGED; // this member led when the client asked
-        var learner = rules.matchIndex(memberId);
-        if (learner.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
-        return learner.getAsLong() < own.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;
+    private @Nullable EtcdError checkPromotion(Raft raft, long memberId) {
+        var leaderMatch = raft.matchIndex(self);
+        if (leaderMatch.isEmpty()) return EtcdError.LEADER_CHANGED; // this member led when the client asked
+        var learnerMatch = raft.matchIndex(memberId);
+        if (learnerMatch.isEmpty()) return EtcdError.MEMBER_NOT_FOUND;
+        return learnerMatch.getAsLong() < leaderMatch.getAsLong() * 0.9 ? EtcdError.LEARNER_NOT_READY : null;
     }
 
     /** Puts back a change that the rules did not take. It is the next to be proposed. */
@@ -57,16 +57,16 @@ final class ConfChangeQueue {
         waiting.addFirst(change);
     }
 
-    void refuse(ConfChangeProposal change, EtcdError refusal) {
-        if (change.requestId() != 0) pending.complete(change.requestId(), Outcome.refused(refusal));
+    void reject(ConfChangeProposal change, EtcdError error) {
+        if (change.requestId() != 0) pending.complete(change.requestId(), Outcome.failure(error));
     }
 
     /** Refuses the changes requested before that moment, and returns how many. They are in no log. */
-    int expire(long askedBeforeNanos, EtcdError refusal) {
+    int expire(long cutoffNanos, EtcdError error) {
         int before = waiting.size();
         waiting.removeIf(change -> change.requestId() == 0
-                ? change.askedNanos() - askedBeforeNanos < 0
-                : pending.expire(change.requestId(), askedBeforeNanos, refusal));
+                ? change.receivedNanos() - cutoffNanos < 0
+                : pending.expire(change.requestId(), cutoffNanos, error));
         return before - waiting.size();
     }
 }

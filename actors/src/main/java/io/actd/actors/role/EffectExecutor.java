@@ -38,9 +38,9 @@ final class EffectExecutor {
     private static final long MARK_BYTES = 4 << 20;
 
     private final ActorRef<RaftNode.Command> self;
-    private final RaftNodeDependencies parts;
+    private final RaftNodeDependencies dependencies;
     private final ActorRef<Applier.Command> applier;
-    private final RequestBatcher intake;
+    private final RequestBatcher batcher;
     private final ForwardedProposals passedOn;
     private final ProposalDeduplicator takenOnce = new ProposalDeduplicator();
     private final ConfChangeQueue changes;
@@ -55,7 +55,7 @@ final class EffectExecutor {
     private final LivenessAnnouncer presence;
     private final HeartbeatMonitor heartbeats;
     private final CommitNotifier news;
-    private final InitialTickAdvance headStart;
+    private final InitialTickAdvance initialTickAdvance;
     private final TickCoalescer pace;
     private final Logger logger;
     private @Nullable Raft raft;
@@ -67,44 +67,46 @@ final class EffectExecutor {
 
     EffectExecutor(
             ActorRef<RaftNode.Command> self,
-            RaftNodeDependencies parts,
+            RaftNodeDependencies dependencies,
             ActorRef<WalWriter.Append> walWriter,
             ActorRef<Applier.Command> applier,
             SnapshotSenders<RaftNode.Command> senders,
-            ActorRef<SnapshotReceiver.Answer> received,
+            ActorRef<SnapshotReceiver.OpenResponse> received,
             ActorRef<Event.LogRead> logRead,
             Logger logger) {
         this.self = self;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.applier = applier;
-        this.intake = new RequestBatcher(parts.pending(), parts.metrics());
-        this.passedOn = new ForwardedProposals(parts.raft().self(), parts.pending(), this::sayAgain);
-        this.changes = new ConfChangeQueue(parts.pending(), parts.raft().self());
-        this.transfers = new LeaderTransfers(parts.pending());
+        this.batcher = new RequestBatcher(dependencies.pending(), dependencies.metrics());
+        this.passedOn = new ForwardedProposals(dependencies.raft().self(), dependencies.pending(), this::sayAgain);
+        this.changes =
+                new ConfChangeQueue(dependencies.pending(), dependencies.raft().self());
+        this.transfers = new LeaderTransfers(dependencies.pending());
         this.log = new WalQueue(walWriter);
         this.logRead = logRead;
-        this.logInMemory = parts.environment().memory().of(Budget.LOG);
+        this.logInMemory = dependencies.environment().memory().of(Budget.LOG);
         this.senders = senders;
-        this.installations = new SnapshotInstaller(parts.receiver(), received, applier, log, parts.metrics());
-        this.deadlines = new RequestDeadlines(parts, intake, changes, reads);
-        this.presence = LivenessAnnouncer.of(parts);
-        this.headStart = InitialTickAdvance.of(parts, logger);
-        this.pace = new TickCoalescer(parts.environment().clock(), parts.tick());
+        this.installations =
+                new SnapshotInstaller(dependencies.receiver(), received, applier, log, dependencies.metrics());
+        this.deadlines = new RequestDeadlines(dependencies, batcher, changes, reads);
+        this.presence = LivenessAnnouncer.of(dependencies);
+        this.initialTickAdvance = InitialTickAdvance.of(dependencies, logger);
+        this.pace = new TickCoalescer(dependencies.environment().clock(), dependencies.tick());
         this.logger = logger;
         this.heartbeats = new HeartbeatMonitor(
-                parts.metrics(),
-                parts.environment().clock(),
+                dependencies.metrics(),
+                dependencies.environment().clock(),
                 logger,
-                parts.tick().multipliedBy(parts.raft().heartbeatTicks()),
-                parts.tick().multipliedBy(parts.raft().electionTicks()));
+                dependencies.tick().multipliedBy(dependencies.raft().heartbeatTicks()),
+                dependencies.tick().multipliedBy(dependencies.raft().electionTicks()));
         this.news = new CommitNotifier(
-                parts.environment().clock(),
-                message -> parts.peers().send(new PeerMessage.Raft(message)),
-                () -> self.tell(RaftNode.NewsDue.INSTANCE));
+                dependencies.environment().clock(),
+                message -> dependencies.peers().send(new PeerMessage.Raft(message)),
+                () -> self.tell(RaftNode.CommitNotificationDue.INSTANCE));
     }
 
-    RequestBatcher intake() {
-        return intake;
+    RequestBatcher batcher() {
+        return batcher;
     }
 
     RaftStatus status() {
@@ -117,13 +119,14 @@ final class EffectExecutor {
 
     /** Builds the rules from the log and the applied state, and applies what was committed but not applied. */
     void start(WalWriter.Recovered log) {
-        var state = parts.state();
-        lastMark = log.mark().index();
+        var state = dependencies.state();
+        lastMark = log.snapshot().index();
         var recovered = new RecoveredState(
-                log.hardState(), log.mark(), log.entries(), state.membership(), state.appliedIndex());
-        raft = new Raft(parts.raft(), recovered, parts.environment().random());
-        this.log.recovered(log.hardState(), raft.logBytes());
-        parts.onMembers().run();
+                log.hardState(), log.snapshot(), log.entries(), state.membership(), state.appliedIndex());
+        raft = new Raft(
+                dependencies.raft(), recovered, dependencies.environment().random());
+        this.log.onRecovered(log.hardState(), raft.logBytes());
+        dependencies.onMembershipChange().run();
         feed(new Event.Tick());
         campaignIfAlone();
     }
@@ -131,7 +134,7 @@ final class EffectExecutor {
     /** A member that is its own majority need not wait for an election timeout (spec OP-31). */
     private void campaignIfAlone() {
         var voters = raft().membership().voters();
-        if (voters.size() == 1 && voters.contains(parts.raft().self()) && raft().leader() == 0) {
+        if (voters.size() == 1 && voters.contains(dependencies.raft().self()) && raft().leader() == 0) {
             feed(new Event.Campaign());
         }
     }
@@ -141,45 +144,46 @@ final class EffectExecutor {
         switch (command) {
             case RaftNode.Receive receive -> onReceive(receive.message());
             case RaftNode.ProposeInTerm own -> onProposeInTerm(own);
-            case RaftNode.FromLog(WalWriter.Persisted persisted) -> onPersisted(persisted.ticket());
-            case RaftNode.FromLog(WalWriter.Recovered again) ->
+            case RaftNode.FromWalWriter(WalWriter.Persisted persisted) -> onPersisted(persisted.batchId());
+            case RaftNode.FromWalWriter(WalWriter.Recovered again) ->
                 throw new IllegalStateException("the log was recovered twice");
-            case RaftNode.FromLogReader(Event.LogRead read) -> feed(read);
-            case RaftNode.FromSender(SnapshotSender.Ended ended) -> onSnapshotEnded(ended);
-            case RaftNode.FromReceiver(SnapshotReceiver.Answer answer) -> onReceived(answer);
-            case RaftNode.SnapshotAcknowledged acknowledged -> senders.acknowledged(acknowledged.ack());
-            case RaftNode.SendStore send -> {
-                if (status.isLeader() && !parts.state().isCorrupt()) senders.beginIfIdle(send.peer());
+            case RaftNode.FromWalReader(Event.LogRead read) -> feed(read);
+            case RaftNode.FromSender(SnapshotSender.Finished ended) -> onSnapshotEnded(ended);
+            case RaftNode.FromReceiver(SnapshotReceiver.OpenResponse answer) -> onReceived(answer);
+            case RaftNode.SnapshotAcknowledged acknowledged -> senders.onAck(acknowledged.ack());
+            case RaftNode.SendSnapshot send -> {
+                if (status.isLeader() && !dependencies.state().isCorrupt()) senders.startIfIdle(send.peer());
             }
-            case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.store()));
+            case RaftNode.ReplaceStore replace -> applier.tell(new Applier.Replace(replace.snapshot()));
             case RaftNode.FromApplier(Applier.AppliedTo applied) -> onApplied(applied);
-            case RaftNode.FromApplier(Applier.TermBegun begun) -> onTermBegun(begun.term());
-            case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.mark());
-            case RaftNode.Gathered gathered -> feedGathered();
-            case RaftNode.NewsDue due -> news.sendDue();
+            case RaftNode.FromApplier(Applier.TermStarted begun) -> onTermBegun(begun.term());
+            case RaftNode.FromApplier(Applier.StoreDurable durable) -> onStoreDurable(durable.snapshot());
+            case RaftNode.SubmitBatch gathered -> feedGathered();
+            case RaftNode.CommitNotificationDue due -> news.sendDue();
             case RaftNode.Tick tick -> onTick();
-            case RaftNode.Lost lost -> feed(new Event.PeerUnreachable(lost.peer()));
-            case RaftNode.Refused(PeerMessage.Refused by) -> onRefused(by);
-            case RaftNode.Unsent(Message.ForwardedProposal proposal) ->
-                passedOn.takeBack(proposal).forEach(intake::addLater);
-            case RaftNode.Repeated(Message.ForwardedProposal proposal) -> {
-                if (status.isLeader() && takenOnce.takes(proposal, true)) take(proposal);
+            case RaftNode.PeerUnreachable lost -> feed(new Event.PeerUnreachable(lost.peer()));
+            case RaftNode.ProposalsRejected(PeerMessage.Refused by) -> onRefused(by);
+            case RaftNode.ProposalUnsent(Message.ForwardedProposal proposal) ->
+                passedOn.reclaim(proposal).forEach(batcher::defer);
+            case RaftNode.ProposalResent(Message.ForwardedProposal proposal) -> {
+                if (status.isLeader() && takenOnce.accept(proposal, true)) take(proposal);
             }
-            case RaftNode.PeerLeft left -> transfers.ended(left.peer(), false);
+            case RaftNode.PeerLeft left -> transfers.complete(left.peer(), false);
             case RaftNode.ChangeMembers change -> onChange(change);
             case RaftNode.TransferLeadership transfer -> onTransfer(transfer);
         }
     }
 
     private void onReceive(Message message) {
-        if (message instanceof Message.HeartbeatReply reply) heartbeats.answered(reply);
+        if (message instanceof Message.HeartbeatResponse response) heartbeats.onResponse(response);
         if (!(message instanceof Message.ForwardedProposal proposal)) feed(new Event.Receive(message));
-        else if (!status.isLeader() || takenOnce.takes(proposal, false)) take(proposal);
+        else if (!status.isLeader() || takenOnce.accept(proposal, false)) take(proposal);
     }
 
     private void take(Message.ForwardedProposal proposal) {
         feed(new Event.Receive(proposal));
-        if (status.isLeader()) news.passedOn(proposal.from(), raft().lastEntry().index());
+        if (status.isLeader())
+            news.onProposalForwarded(proposal.from(), raft().lastEntry().index());
     }
 
     private void feed(Event event) {
@@ -194,48 +198,50 @@ final class EffectExecutor {
             case Effect.Persist persist -> log.add(persist);
             case Effect.Send send -> send(send.message());
             case Effect.Commit commit -> {
-                parts.metrics().committed(commit.entries().getLast().index());
+                dependencies.metrics().committed(commit.entries().getLast().index());
                 applier.tell(new Applier.Apply(commit.entries()));
             }
             case Effect.ReadReady ready -> release(ready);
             // Asked again if the leader stays. Otherwise refused once the next leader is known (spec RG-3).
-            case Effect.ReadDropped dropped -> reads.dropped(dropped.readId()).forEach(intake::addAgain);
+            case Effect.ReadDropped dropped ->
+                reads.takeDropped(dropped.readId()).forEach(batcher::retry);
             case Effect.ProposalDropped dropped -> onProposalDropped(dropped);
             // The client is answered by request id when the proposal is applied, no matter which member leads then.
             case Effect.Appended appended -> {}
             // The behaviours read the new role from the status, which is published already.
             case Effect.RoleChanged changed -> {}
-            case Effect.HeldUpByDisk heldUp -> logHeldUp(heldUp);
-            case Effect.TransferEnded ended -> transfers.ended(ended.to(), ended.completed());
-            case Effect.ReadLog wanted -> parts.logReader().tell(new WalReader.Read(wanted, logRead));
-            case Effect.SendSnapshot send -> senders.begin(send.peer());
-            case Effect.InstallSnapshot install -> installations.ask(install.mark());
+            case Effect.DiskStalled heldUp -> logHeldUp(heldUp);
+            case Effect.TransferEnded ended -> transfers.complete(ended.to(), ended.completed());
+            case Effect.ReadLog wanted -> dependencies.walReader().tell(new WalReader.Read(wanted, logRead));
+            case Effect.SendSnapshot send -> senders.start(send.peer());
+            case Effect.InstallSnapshot install -> installations.install(install.snapshot());
         }
     }
 
     private void send(Message message) {
-        if (message instanceof Message.Heartbeat heartbeat) heartbeats.sent(heartbeat);
-        if (message instanceof Message.ForwardedProposal proposal) passedOn.sent(proposal, nanoTime());
+        if (message instanceof Message.Heartbeat heartbeat) heartbeats.onSent(heartbeat);
+        if (message instanceof Message.ForwardedProposal proposal) passedOn.onSent(proposal, nanoTime());
         news.send(message);
     }
 
     private void sayAgain(PeerMessage.Repeated proposal) {
-        if (parts.state().members().allows(Feature.PROPOSALS_REPEATED))
-            parts.peers().send(proposal);
+        if (dependencies.state().members().allows(Feature.PROPOSALS_REPEATED))
+            dependencies.peers().send(proposal);
     }
 
     private void release(Effect.ReadReady ready) {
-        var tasks = reads.ready(ready.readId());
+        var tasks = reads.takeReady(ready.readId());
         if (tasks.isEmpty()) return;
-        if (parts.state().appliedIndex() >= ready.readIndex()) parts.readers().runAll(tasks);
+        if (dependencies.state().appliedIndex() >= ready.readIndex())
+            dependencies.readExecutor().runAll(tasks);
         else applier.tell(new Applier.ReadAt(ready.readIndex(), tasks));
     }
 
     private void onProposalDropped(Effect.ProposalDropped dropped) {
-        long self = parts.raft().self();
+        long self = dependencies.raft().self();
         if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
             var ids = dropped.payloads().stream().map(Command::requestIdOf).toList();
-            parts.peers().send(new PeerMessage.Refused(self, dropped.from(), raft().currentTerm(), ids));
+            dependencies.peers().send(new PeerMessage.Refused(self, dropped.from(), raft().currentTerm(), ids));
             return;
         }
         for (Payload payload : dropped.payloads()) {
@@ -247,31 +253,32 @@ final class EffectExecutor {
 
     private void onRefused(PeerMessage.Refused by) {
         for (long requestId : by.requestIds()) {
-            if (!parts.pending().isProposedIn(by.term(), requestId)) continue; // it is on its way to a later leader
-            parts.metrics().proposalFailed();
-            parts.pending().complete(requestId, Outcome.refused(EtcdError.TOO_MANY_REQUESTS));
+            if (!dependencies.pending().isProposedIn(by.term(), requestId))
+                continue; // it is on its way to a later leader
+            dependencies.metrics().proposalFailed();
+            dependencies.pending().complete(requestId, Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         }
     }
 
     private void onDropped(Command command, Effect.DropReason reason) {
         switch (reason) {
-            case NO_LEADER -> intake.hold(command);
-            case LOG_FULL -> intake.refuse(command, EtcdError.TOO_MANY_REQUESTS);
-            case CONF_CHANGE_PENDING, NOT_A_MEMBER -> intake.refuse(command, EtcdError.PROPOSAL_DROPPED);
+            case NO_LEADER -> batcher.hold(command);
+            case LOG_FULL -> batcher.reject(command, EtcdError.TOO_MANY_REQUESTS);
+            case CONF_CHANGE_PENDING, NOT_A_MEMBER -> batcher.reject(command, EtcdError.PROPOSAL_DROPPED);
         }
     }
 
     private void onDropped(ConfChangeProposal change, Effect.DropReason reason) {
         switch (reason) {
             case NO_LEADER, CONF_CHANGE_PENDING -> changes.putBack(change); // spec M-6
-            case LOG_FULL -> refuse(change, EtcdError.TOO_MANY_REQUESTS);
-            case NOT_A_MEMBER -> refuse(change, EtcdError.PROPOSAL_DROPPED);
+            case LOG_FULL -> reject(change, EtcdError.TOO_MANY_REQUESTS);
+            case NOT_A_MEMBER -> reject(change, EtcdError.PROPOSAL_DROPPED);
         }
     }
 
-    private void refuse(ConfChangeProposal change, EtcdError refusal) {
-        changes.refuse(change, refusal);
-        if (change.requestId() != 0) parts.metrics().proposalFailed();
+    private void reject(ConfChangeProposal change, EtcdError error) {
+        changes.reject(change, error);
+        if (change.requestId() != 0) dependencies.metrics().proposalFailed();
     }
 
     /**
@@ -279,35 +286,35 @@ final class EffectExecutor {
      * this member.
      */
     private void onPassedOn(Payload change) {
-        changes.add(ConfChangeProposal.passedOn(change, nanoTime()));
+        changes.add(ConfChangeProposal.forwarded(change, nanoTime()));
     }
 
     private long nanoTime() {
-        return parts.environment().clock().nanoTime();
+        return dependencies.environment().clock().nanoTime();
     }
 
     // ---- clients' work
 
     /** Has the gathered requests handed to the rules as one batch, once the messages now in the mailbox are handled. */
     void gather() {
-        if (status.hasLeader() && intake.announceBatch()) self.tell(RaftNode.Gathered.INSTANCE);
+        if (status.hasLeader() && batcher.scheduleBatch()) self.tell(RaftNode.SubmitBatch.INSTANCE);
     }
 
     private void feedGathered() {
-        intake.batchTaken();
+        batcher.onBatchStarted();
         if (!status.hasLeader()) return;
-        List<Payload> proposals = intake.takeProposals(status.term());
+        List<Payload> proposals = batcher.takeProposals(status.term());
         if (!proposals.isEmpty()) feed(new Event.Propose(Entry.Type.NORMAL, proposals));
         long term = status.term();
-        List<RaftNode.Read> asked = intake.takeReads(term);
-        if (!asked.isEmpty()) feed(new Event.ReadIndex(reads.ask(asked, term)));
+        List<RaftNode.Read> asked = batcher.takeReads(term);
+        if (!asked.isEmpty()) feed(new Event.ReadIndex(reads.register(asked, term)));
     }
 
     private void onProposeInTerm(RaftNode.ProposeInTerm own) {
         if (status.isLeader() && status.term() == own.term()) {
             feed(new Event.Propose(Entry.Type.NORMAL, List.of(own.command())));
         } else {
-            intake.refuse(own.command(), EtcdError.LEADER_CHANGED);
+            batcher.reject(own.command(), EtcdError.LEADER_CHANGED);
         }
     }
 
@@ -317,7 +324,7 @@ final class EffectExecutor {
     }
 
     void hold(RaftNode.ChangeMembers change) {
-        changes.add(ConfChangeProposal.own(change, nanoTime()));
+        changes.add(ConfChangeProposal.local(change, nanoTime()));
     }
 
     private void proposeNextChange() {
@@ -326,14 +333,14 @@ final class EffectExecutor {
         if (next != null) feed(new Event.Propose(Entry.Type.CONF_CHANGE, List.of(next)));
     }
 
-    void onTransfer(RaftNode.TransferLeadership order) {
+    void onTransfer(RaftNode.TransferLeadership request) {
         if (!status.isLeader()) {
-            transfers.refuse(order, EtcdError.NOT_LEADER);
-        } else if (!raft().membership().isVoter(order.to())) {
-            transfers.refuse(order, EtcdError.BAD_TRANSFEREE);
+            transfers.reject(request, EtcdError.NOT_LEADER);
+        } else if (!raft().membership().isVoter(request.to())) {
+            transfers.reject(request, EtcdError.BAD_TRANSFEREE);
         } else {
-            transfers.add(order);
-            feed(new Event.TransferLeadership(order.to()));
+            transfers.add(request);
+            feed(new Event.TransferLeadership(request.to()));
         }
     }
 
@@ -342,25 +349,26 @@ final class EffectExecutor {
     private void onPersisted(long ticket) {
         var done = log.onPersisted(ticket);
         done.thenSend().forEach(this::send);
-        if (done.saved() != null && done.saved().index() - lastLoggedMark >= parts.snapshotCount()) { // spec OP-89
+        if (done.saved() != null
+                && done.saved().index() - lastLoggedMark >= dependencies.snapshotCount()) { // spec OP-89
             lastLoggedMark = done.saved().index();
             logger.atInfo().addKeyValue("snapshot-index", done.saved().index()).log("saved snapshot to disk");
         }
         if (done.restart() != null) {
             lastMark = done.restart().index();
-            feed(installations.durable(done.restart()));
+            feed(installations.onPersisted(done.restart()));
         }
-        if (!done.lasts().isEmpty())
-            parts.metrics().persisted(done.lasts().getLast().index());
-        for (var last : done.lasts()) feed(new Event.Persisted(last));
+        if (!done.lastIds().isEmpty())
+            dependencies.metrics().persisted(done.lastIds().getLast().index());
+        for (var last : done.lastIds()) feed(new Event.Persisted(last));
     }
 
-    private void onSnapshotEnded(SnapshotSender.Ended ended) {
-        if (senders.hasEnded(ended)) feed(new Event.SnapshotSent(ended.peer(), ended.mark(), ended.delivered()));
+    private void onSnapshotEnded(SnapshotSender.Finished ended) {
+        if (senders.onFinished(ended)) feed(new Event.SnapshotSent(ended.peer(), ended.metadata(), ended.delivered()));
     }
 
-    private void onReceived(SnapshotReceiver.Answer answer) {
-        var told = installations.answered(answer);
+    private void onReceived(SnapshotReceiver.OpenResponse answer) {
+        var told = installations.onOpenResponse(answer);
         if (told != null) feed(told);
     }
 
@@ -374,9 +382,9 @@ final class EffectExecutor {
     private void onApplied(Applier.AppliedTo applied) {
         feed(new Event.Applied(applied.index()));
         if (applied.membership() != null) {
-            news.sendKept(); // while a removed member can still be reached
+            news.flush(); // while a removed member can still be reached
             feed(new Event.MembershipApplied(applied.index(), applied.membership()));
-            parts.onMembers().run();
+            dependencies.onMembershipChange().run();
             campaignIfAlone();
             proposeNextChange();
         }
@@ -384,68 +392,70 @@ final class EffectExecutor {
 
     /** Proposes anew what leaders of earlier terms did not take (§8). From now on it is certain that they did not. */
     private void onTermBegun(long term) {
-        parts.pending().lostBefore(term).forEach(intake::add);
+        dependencies.pending().takeLostBefore(term).forEach(batcher::add);
     }
 
     /**
      * The store is durable up to the mark: drops older entries from memory, and now and then writes a mark to the log.
      */
-    private void onStoreDurable(SnapshotMetadata mark) {
-        feed(new Event.Compact(mark, parts.catchupEntries(), logInMemory.limitBytes()));
+    private void onStoreDurable(SnapshotMetadata snapshot) {
+        feed(new Event.Compact(snapshot, dependencies.catchupEntries(), logInMemory.limitBytes()));
         // Also after so many bytes: a start reads all entries behind the last mark and keeps them in memory.
-        boolean due = mark.index() - lastMark >= parts.snapshotCount()
-                || log.bytesSinceMark() >= Math.min(MARK_BYTES, logInMemory.limitBytes());
-        if (due && mark.index() > lastMark) {
-            lastMark = mark.index();
-            log.add(mark, Math.min(mark.index() - parts.catchupEntries(), raft().neededFromIndex()));
+        boolean due = snapshot.index() - lastMark >= dependencies.snapshotCount()
+                || log.bytesSinceSnapshot() >= Math.min(MARK_BYTES, logInMemory.limitBytes());
+        if (due && snapshot.index() > lastMark) {
+            lastMark = snapshot.index();
+            log.add(snapshot, Math.min(snapshot.index() - dependencies.catchupEntries(), raft().retainAfterIndex()));
             log.writeNext();
         }
     }
 
     private void onTick() {
-        if (!pace.counts()) return;
+        if (!pace.acceptTick()) return;
         logInMemory.hold(raft().logBytes());
-        intake.tick();
+        batcher.tick();
         passedOn.tick(status, nanoTime());
-        for (int ticks = 1 + headStart.ticks(status, raft().membership()); ticks > 0; ticks--) feed(new Event.Tick());
+        for (int ticks = 1 + initialTickAdvance.ticksToSkip(status, raft().membership()); ticks > 0; ticks--)
+            feed(new Event.Tick());
         presence.tick(status, raft().membership());
         proposeNextChange();
         deadlines.sweep(status, raft().membership());
     }
 
     private void publishStatus() {
-        var rules = raft();
-        if (rules.role() == status.role()
-                && rules.leader() == status.leader()
-                && rules.currentTerm() == status.term()
-                && rules.commitIndex() == status.commitIndex()) return;
-        boolean otherLeader = rules.leader() != status.leader() || rules.currentTerm() != status.term();
-        if (rules.role() != status.role() || rules.currentTerm() != status.term()) logRole(rules);
-        status = new RaftStatus(rules.role(), rules.leader(), rules.currentTerm(), rules.commitIndex());
+        var raft = raft();
+        if (raft.role() == status.role()
+                && raft.leader() == status.leader()
+                && raft.currentTerm() == status.term()
+                && raft.commitIndex() == status.commitIndex()) return;
+        boolean otherLeader = raft.leader() != status.leader() || raft.currentTerm() != status.term();
+        if (raft.role() != status.role() || raft.currentTerm() != status.term()) logRole(raft);
+        status = new RaftStatus(raft.role(), raft.leader(), raft.currentTerm(), raft.commitIndex());
         if (otherLeader && status.hasLeader()) {
-            parts.metrics().leaderChanged();
-            deadlines.leaderKnown();
+            dependencies.metrics().leaderChanged();
+            deadlines.onLeaderElected();
         }
-        parts.onStatus().accept(status);
+        dependencies.onStatus().accept(status);
     }
 
     /** Logs the line that etcd logs: "8e9e05c52164694d became pre-candidate at term 2". */
-    private void logRole(Raft rules) {
-        String self = Long.toHexString(parts.raft().self());
-        String role = rules.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private void logRole(Raft raft) {
+        String self = Long.toHexString(dependencies.raft().self());
+        String role = raft.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
         logger.atInfo()
                 .addKeyValue("local-member-id", self)
-                .log("{} became {} at term {}", self, role, rules.currentTerm());
+                .log("{} became {} at term {}", self, role, raft.currentTerm());
     }
 
-    private void logHeldUp(Effect.HeldUpByDisk heldUp) {
+    private void logHeldUp(Effect.DiskStalled heldUp) {
         logger.atWarn()
-                .addKeyValue("local-member-id", Long.toHexString(parts.raft().self()))
+                .addKeyValue(
+                        "local-member-id", Long.toHexString(dependencies.raft().self()))
                 .addKeyValue("transferee-member-id", Long.toHexString(heldUp.to()))
                 .log("leader is held up by its slow disk, tries to hand over leadership");
     }
 
-    RaftNodeDependencies parts() {
-        return parts;
+    RaftNodeDependencies dependencies() {
+        return dependencies;
     }
 }

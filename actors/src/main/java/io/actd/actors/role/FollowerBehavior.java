@@ -18,15 +18,15 @@ final class FollowerBehavior extends RoleBehavior {
     public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
         switch (command) {
             case RaftNode.Propose propose -> onPropose(propose);
-            case RaftNode.Read read -> effects.intake().add(read);
+            case RaftNode.Read read -> effects.batcher().add(read);
             case RaftNode.Shared shared -> effects.on(shared);
         }
         return next();
     }
 
     private void onPropose(RaftNode.Propose propose) {
-        if (effects.status().hasLeader()) effects.intake().add(propose.command());
-        else effects.intake().hold(propose.command());
+        if (effects.status().hasLeader()) effects.batcher().add(propose.command());
+        else effects.batcher().hold(propose.command());
     }
 
     /** The behaviour for the role the rules are in now. */
@@ -37,7 +37,7 @@ final class FollowerBehavior extends RoleBehavior {
                 yield this;
             }
             case PRE_CANDIDATE, CANDIDATE -> new CandidateBehavior(getContext(), effects);
-            case LEADER -> LeaderBehavior.elected(getContext(), effects);
+            case LEADER -> LeaderBehavior.becomeLeader(getContext(), effects);
         };
     }
 }

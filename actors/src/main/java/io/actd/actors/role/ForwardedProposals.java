@@ -25,14 +25,14 @@ import java.util.function.Consumer;
  * <p>Holds ids only; the commands are in {@link PendingResponses}, which bounds them.
  */
 final class ForwardedProposals {
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RESEND_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final class Batch {
         final long to;
         final long term;
         final long[] requestIds;
         long sentNanos;
-        boolean repeated;
+        boolean resent;
 
         Batch(ForwardedProposal proposal, long sentNanos) {
             this.to = proposal.to();
@@ -49,7 +49,7 @@ final class ForwardedProposals {
     private final Consumer<Repeated> network;
     private final Deque<Batch> batches = new ArrayDeque<>();
     /** When a batch was last seen done. */
-    private long doneNanos;
+    private long lastCompletionNanos;
 
     ForwardedProposals(long self, PendingResponses pending, Consumer<Repeated> network) {
         this.self = self;
@@ -58,7 +58,7 @@ final class ForwardedProposals {
     }
 
     /** This batch is on its way to the leader. */
-    void sent(ForwardedProposal proposal, long nowNanos) {
+    void onSent(ForwardedProposal proposal, long nowNanos) {
         if (proposal.type() == Entry.Type.NORMAL && Repeated.isPossible(proposal.payloads()))
             batches.addLast(new Batch(proposal, nowNanos));
     }
@@ -67,18 +67,18 @@ final class ForwardedProposals {
      * Handles a batch whose first attempt never left this process. Returns its commands, to be proposed anew; none if
      * the leader may have them from a later attempt.
      */
-    List<Command> takeBack(ForwardedProposal unsent) {
+    List<Command> reclaim(ForwardedProposal unsent) {
         var ids = new Batch(unsent, 0).requestIds;
-        boolean repeated = batches.stream()
-                .anyMatch(batch -> batch.repeated && batch.term == unsent.term() && batch.requestIds[0] == ids[0]);
-        return repeated ? List.of() : commands(unsent.term(), ids);
+        boolean resent = batches.stream()
+                .anyMatch(batch -> batch.resent && batch.term == unsent.term() && batch.requestIds[0] == ids[0]);
+        return resent ? List.of() : commands(unsent.term(), ids);
     }
 
     /** All these commands, or none if one of them is done or was proposed in another term. */
     private List<Command> commands(long term, long[] requestIds) {
         var commands = new ArrayList<Command>(requestIds.length);
         for (long id : requestIds) {
-            var command = pending.proposedIn(term, id);
+            var command = pending.retryableCommand(term, id);
             if (command == null) return List.of();
             commands.add(command);
         }
@@ -87,28 +87,28 @@ final class ForwardedProposals {
 
     /** Sends lost batches again. */
     void tick(RaftStatus status, long nowNanos) {
-        boolean laterIsDone = false;
+        boolean laterCompleted = false;
         var lost = new ArrayList<Batch>();
         for (var newestFirst = batches.descendingIterator(); newestFirst.hasNext(); ) {
             var batch = newestFirst.next();
             if (batch.term != status.term() || !pending.isProposedIn(batch.term, batch.requestIds[0])) {
                 newestFirst.remove();
-                laterIsDone = true;
-                doneNanos = nowNanos;
+                laterCompleted = true;
+                lastCompletionNanos = nowNanos;
                 continue;
             }
-            boolean waits = nowNanos - batch.sentNanos >= PATIENCE_NANOS;
-            boolean noneIsDone = nowNanos - doneNanos >= PATIENCE_NANOS;
-            if (laterIsDone ? waits || !batch.repeated : waits && noneIsDone) lost.add(batch);
+            boolean overdue = nowNanos - batch.sentNanos >= RESEND_AFTER_NANOS;
+            boolean stalled = nowNanos - lastCompletionNanos >= RESEND_AFTER_NANOS;
+            if (laterCompleted ? overdue || !batch.resent : overdue && stalled) lost.add(batch);
         }
-        for (var batch : lost.reversed()) sayAgain(batch, nowNanos);
+        for (var batch : lost.reversed()) resend(batch, nowNanos);
     }
 
-    private void sayAgain(Batch batch, long nowNanos) {
+    private void resend(Batch batch, long nowNanos) {
         var commands = commands(batch.term, batch.requestIds);
         if (commands.isEmpty()) return; // a part is done, so the leader has the whole batch
         batch.sentNanos = nowNanos;
-        batch.repeated = true;
+        batch.resent = true;
         List<Payload> payloads = List.copyOf(commands);
         network.accept(new Repeated(new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, payloads)));
     }

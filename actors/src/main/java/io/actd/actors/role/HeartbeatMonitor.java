@@ -15,21 +15,21 @@ import org.slf4j.Logger;
  */
 final class HeartbeatMonitor {
     /** A heartbeat is late after this many intervals. */
-    private static final int LATE = 2;
+    private static final int LATE_INTERVALS = 2;
 
-    private static final class Peer {
+    private static final class PeerTiming {
         long sentNanos;
         /** When the timed heartbeat was sent; valid only until it is {@code answered}. */
         long timedNanos;
 
-        boolean answered = true;
+        boolean responded = true;
 
-        Peer(long nowNanos) {
+        PeerTiming(long nowNanos) {
             sentNanos = nowNanos;
         }
     }
 
-    private final Map<Long, Peer> peers = new HashMap<>();
+    private final Map<Long, PeerTiming> peers = new HashMap<>();
     private final MemberMetrics metrics;
     private final Clock clock;
     private final Logger log;
@@ -38,19 +38,19 @@ final class HeartbeatMonitor {
 
     /**
      * @param interval time between two heartbeats
-     * @param lost time after which an unanswered heartbeat counts as lost
+     * @param lossTimeout time after which an unanswered heartbeat counts as lost
      */
-    HeartbeatMonitor(MemberMetrics metrics, Clock clock, Logger log, Duration interval, Duration lost) {
+    HeartbeatMonitor(MemberMetrics metrics, Clock clock, Logger log, Duration interval, Duration lossTimeout) {
         this.metrics = metrics;
         this.clock = clock;
         this.log = log;
-        this.lateNanos = LATE * interval.toNanos();
-        this.lostNanos = lost.toNanos();
+        this.lateNanos = LATE_INTERVALS * interval.toNanos();
+        this.lostNanos = lossTimeout.toNanos();
     }
 
-    void sent(Message.Heartbeat heartbeat) {
+    void onSent(Message.Heartbeat heartbeat) {
         long now = clock.nanoTime();
-        var peer = peers.computeIfAbsent(heartbeat.to(), id -> new Peer(now));
+        var peer = peers.computeIfAbsent(heartbeat.to(), id -> new PeerTiming(now));
         if (now - peer.sentNanos > lateNanos) {
             metrics.heartbeatLate();
             log.atWarn()
@@ -60,18 +60,18 @@ final class HeartbeatMonitor {
                             + " slow disk");
         }
         peer.sentNanos = now;
-        if (peer.answered || now - peer.timedNanos > lostNanos) {
-            peer.answered = false;
+        if (peer.responded || now - peer.timedNanos > lostNanos) {
+            peer.responded = false;
             peer.timedNanos = now;
         }
     }
 
-    void answered(Message.HeartbeatReply reply) {
-        var peer = peers.get(reply.from());
-        if (peer == null || peer.answered) return;
-        peer.answered = true;
+    void onResponse(Message.HeartbeatResponse response) {
+        var peer = peers.get(response.from());
+        if (peer == null || peer.responded) return;
+        peer.responded = true;
         long nanos = clock.nanoTime() - peer.timedNanos;
-        if (nanos <= lostNanos) metrics.roundTrip(reply.from(), nanos);
+        if (nanos <= lostNanos) metrics.roundTrip(response.from(), nanos);
     }
 
     /** This member leads no longer and sends no heartbeats. */

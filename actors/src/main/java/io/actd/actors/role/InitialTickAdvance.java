@@ -13,46 +13,49 @@ import org.slf4j.Logger;
  */
 final class InitialTickAdvance {
     /** Ticks that remain of the election timeout: a leader that exists has time for that many heartbeats. */
-    private static final int LEFT_TICKS = 2;
+    private static final int REMAINING_TICKS = 2;
 
-    private static final int NEEDED_PEERS = 2;
-    private static final long LOOKING_NANOS = 5_000_000_000L;
+    private static final int MIN_PEERS = 2;
+    private static final long WINDOW_NANOS = 5_000_000_000L;
 
     private final PeerConnections connections;
     private final Logger log;
     private final long self;
-    private final int advance;
+    private final int advanceTicks;
     private int ticksLeft;
 
     /**
-     * @param advance ticks to skip, 0 for none
-     * @param lookingTicks ticks after the start during which the timeout may be shortened
+     * @param advanceTicks ticks to skip, 0 for none
+     * @param windowTicks ticks after the start during which the timeout may be shortened
      */
-    InitialTickAdvance(PeerConnections connections, Logger log, long self, int advance, int lookingTicks) {
+    InitialTickAdvance(PeerConnections connections, Logger log, long self, int advanceTicks, int windowTicks) {
         this.connections = connections;
         this.log = log;
         this.self = self;
-        this.advance = advance;
-        this.ticksLeft = advance > 0 ? lookingTicks : 0;
+        this.advanceTicks = advanceTicks;
+        this.ticksLeft = advanceTicks > 0 ? windowTicks : 0;
     }
 
-    static InitialTickAdvance of(RaftNodeDependencies parts, Logger log) {
-        int advance = parts.headStart() ? Math.max(0, parts.raft().electionTicks() - LEFT_TICKS) : 0;
-        int looking = Math.toIntExact(LOOKING_NANOS / parts.tick().toNanos());
-        return new InitialTickAdvance(parts.connections(), log, parts.raft().self(), advance, looking);
+    static InitialTickAdvance of(RaftNodeDependencies dependencies, Logger log) {
+        int advanceTicks = dependencies.initialTickAdvance()
+                ? Math.max(0, dependencies.raft().electionTicks() - REMAINING_TICKS)
+                : 0;
+        int windowTicks = Math.toIntExact(WINDOW_NANOS / dependencies.tick().toNanos());
+        return new InitialTickAdvance(
+                dependencies.connections(), log, dependencies.raft().self(), advanceTicks, windowTicks);
     }
 
     /** How many ticks to skip now, besides the one that has just passed. More than 0 at most once. */
-    int ticks(RaftStatus status, Membership membership) {
+    int ticksToSkip(RaftStatus status, Membership membership) {
         if (ticksLeft == 0) return 0;
         ticksLeft = status.hasLeader() ? 0 : ticksLeft - 1;
-        if (status.hasLeader() || connected(membership.voters()) < NEEDED_PEERS) return 0;
+        if (status.hasLeader() || connected(membership.voters()) < MIN_PEERS) return 0;
         ticksLeft = 0;
         log.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(self))
-                .addKeyValue("forward-ticks", advance)
+                .addKeyValue("forward-ticks", advanceTicks)
                 .log("initialized peer connections; fast-forwarding election ticks");
-        return advance;
+        return advanceTicks;
     }
 
     private int connected(SortedSet<Long> voters) {

@@ -13,9 +13,9 @@ final class LeaderBehavior extends RoleBehavior {
         this.effects = effects;
     }
 
-    static LeaderBehavior elected(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
+    static LeaderBehavior becomeLeader(ActorContext<RaftNode.Command> context, EffectExecutor effects) {
         var status = effects.status();
-        effects.parts().lessor().tell(new Lessor.Promoted(status.term()));
+        effects.dependencies().lessor().tell(new Lessor.Promoted(status.term()));
         var leader = new LeaderBehavior(context, effects);
         effects.gather();
         return leader;
@@ -24,8 +24,8 @@ final class LeaderBehavior extends RoleBehavior {
     @Override
     public Behavior<RaftNode.Command> onMessage(RaftNode.Command command) {
         switch (command) {
-            case RaftNode.Propose propose -> effects.intake().add(propose.command());
-            case RaftNode.Read read -> effects.intake().add(read);
+            case RaftNode.Propose propose -> effects.batcher().add(propose.command());
+            case RaftNode.Read read -> effects.batcher().add(read);
             case RaftNode.Shared shared -> effects.on(shared);
         }
         return switch (effects.status().role()) {
@@ -34,18 +34,18 @@ final class LeaderBehavior extends RoleBehavior {
                 yield this;
             }
             case FOLLOWER -> {
-                deposed();
+                stepDown();
                 yield new FollowerBehavior(getContext(), effects).next();
             }
             case PRE_CANDIDATE, CANDIDATE -> {
-                deposed();
+                stepDown();
                 yield new CandidateBehavior(getContext(), effects);
             }
         };
     }
 
-    private void deposed() {
+    private void stepDown() {
         effects.stopLeading();
-        effects.parts().lessor().tell(Lessor.Demoted.INSTANCE);
+        effects.dependencies().lessor().tell(Lessor.Demoted.INSTANCE);
     }
 }

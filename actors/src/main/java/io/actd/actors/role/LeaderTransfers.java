@@ -18,21 +18,21 @@ final class LeaderTransfers {
         this.pending = pending;
     }
 
-    void add(RaftNode.TransferLeadership order) {
-        requestIds.computeIfAbsent(order.to(), to -> new ArrayList<>()).add(order.requestId());
+    void add(RaftNode.TransferLeadership request) {
+        requestIds.computeIfAbsent(request.to(), to -> new ArrayList<>()).add(request.requestId());
     }
 
     /** Answers the requests that wait for this transfer. The header stays absent (spec H-2). */
-    void ended(long to, boolean completed) {
+    void complete(long to, boolean completed) {
         var waiting = requestIds.remove(to);
         if (waiting == null) return;
         var outcome = completed
-                ? Outcome.ok(MoveLeaderResponse.getDefaultInstance())
-                : Outcome.refused(EtcdError.TIMEOUT_LEADER_TRANSFER);
+                ? Outcome.success(MoveLeaderResponse.getDefaultInstance())
+                : Outcome.failure(EtcdError.TIMEOUT_LEADER_TRANSFER);
         for (long requestId : waiting) pending.complete(requestId, outcome);
     }
 
-    void refuse(RaftNode.TransferLeadership order, EtcdError refusal) {
-        pending.complete(order.requestId(), Outcome.refused(refusal));
+    void reject(RaftNode.TransferLeadership request, EtcdError error) {
+        pending.complete(request.requestId(), Outcome.failure(error));
     }
 }

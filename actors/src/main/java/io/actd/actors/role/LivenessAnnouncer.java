@@ -26,17 +26,17 @@ final class LivenessAnnouncer {
     private final int periodTicks;
     private int ticks;
 
-    static LivenessAnnouncer of(RaftNodeDependencies parts) {
-        return new LivenessAnnouncer(parts, parts.raft());
+    static LivenessAnnouncer of(RaftNodeDependencies dependencies) {
+        return new LivenessAnnouncer(dependencies, dependencies.raft());
     }
 
-    private LivenessAnnouncer(RaftNodeDependencies parts, RaftConfig rules) {
-        this.peers = parts.peers();
-        this.connections = parts.connections();
-        this.members = parts.state().members();
-        this.self = rules.self();
-        this.version = parts.version();
-        this.periodTicks = Math.max(1, rules.electionTicks() / 2);
+    private LivenessAnnouncer(RaftNodeDependencies dependencies, RaftConfig config) {
+        this.peers = dependencies.peers();
+        this.connections = dependencies.connections();
+        this.members = dependencies.state().members();
+        this.self = config.self();
+        this.version = dependencies.version();
+        this.periodTicks = Math.max(1, config.electionTicks() / 2);
         // The first message leaves with the first tick: others may be waiting for it.
         this.ticks = periodTicks - 1;
     }
@@ -44,16 +44,16 @@ final class LivenessAnnouncer {
     void tick(RaftStatus status, Membership membership) {
         if (++ticks < periodTicks) return;
         ticks = 0;
-        var own = members.find(self);
-        List<String> urls = own == null ? List.of() : own.getPeerURLsList();
-        tell(membership.voters(), status.isLeader(), urls);
-        tell(membership.learners(), status.isLeader(), urls);
+        var localMember = members.find(self);
+        List<String> urls = localMember == null ? List.of() : localMember.getPeerURLsList();
+        announce(membership.voters(), status.isLeader(), urls);
+        announce(membership.learners(), status.isLeader(), urls);
     }
 
-    private void tell(SortedSet<Long> others, boolean onlySilent, List<String> urls) {
-        for (long other : others) {
-            if (other == self || (onlySilent && connections.isConnected(other))) continue;
-            peers.send(new PeerMessage.Alive(self, other, version, urls));
+    private void announce(SortedSet<Long> recipients, boolean onlyDisconnected, List<String> urls) {
+        for (long peer : recipients) {
+            if (peer == self || (onlyDisconnected && connections.isConnected(peer))) continue;
+            peers.send(new PeerMessage.Alive(self, peer, version, urls));
         }
     }
 }

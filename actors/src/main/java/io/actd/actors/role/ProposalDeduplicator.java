@@ -18,40 +18,41 @@ import java.util.Set;
  */
 final class ProposalDeduplicator {
     /** Batches remembered per member: some seconds under full load. */
-    static final int REMEMBERED = 1 << 14;
+    static final int MAX_TRACKED_BATCHES = 1 << 14;
 
-    private static final class Member {
-        final LinkedHashSet<Long> taken = new LinkedHashSet<>();
+    private static final class SenderHistory {
+        final LinkedHashSet<Long> accepted = new LinkedHashSet<>();
         /** Batches taken only as repetitions. The first attempt may still come, by an older connection. */
-        final Set<Long> takenAgain = new HashSet<>();
+        final Set<Long> acceptedResends = new HashSet<>();
         /** The highest name that was forgotten. */
-        long forgotten = Long.MIN_VALUE;
+        long maxEvictedId = Long.MIN_VALUE;
 
-        boolean takes(long name) {
-            if (takenAgain.contains(name)) return false;
-            taken.add(name);
-            if (taken.size() > REMEMBERED) forgotten = Math.max(forgotten, taken.removeFirst());
+        boolean accept(long batchId) {
+            if (acceptedResends.contains(batchId)) return false;
+            accepted.add(batchId);
+            if (accepted.size() > MAX_TRACKED_BATCHES) maxEvictedId = Math.max(maxEvictedId, accepted.removeFirst());
             return true;
         }
 
-        boolean takesAgain(long name) {
-            if (name <= forgotten || taken.contains(name) || takenAgain.size() >= REMEMBERED) return false;
-            return takenAgain.add(name);
+        boolean acceptResend(long batchId) {
+            if (batchId <= maxEvictedId || accepted.contains(batchId) || acceptedResends.size() >= MAX_TRACKED_BATCHES)
+                return false;
+            return acceptedResends.add(batchId);
         }
     }
 
-    private final Map<Long, Member> members = new HashMap<>();
+    private final Map<Long, SenderHistory> members = new HashMap<>();
     private long term;
 
     /** False if this batch must not reach the rules. Batches of an old term may pass: the rules drop them. */
-    boolean takes(ForwardedProposal batch, boolean again) {
+    boolean accept(ForwardedProposal batch, boolean resent) {
         if (batch.term() > term) {
             term = batch.term();
             members.clear();
         }
         if (batch.term() < term) return false;
-        var member = members.computeIfAbsent(batch.from(), any -> new Member());
-        long name = Command.requestIdOf(batch.payloads().getFirst());
-        return again ? member.takesAgain(name) : member.takes(name);
+        var member = members.computeIfAbsent(batch.from(), any -> new SenderHistory());
+        long batchId = Command.requestIdOf(batch.payloads().getFirst());
+        return resent ? member.acceptResend(batchId) : member.accept(batchId);
     }
 }

@@ -38,16 +38,16 @@ public final class RaftNode extends RoleBehavior {
     /**
      * A linearizable read (thesis §6.4).
      *
-     * @param askedTerm the term in which a leader was asked without success, 0 if none was
+     * @param attemptedTerm the term in which a leader was asked without success, 0 if none was
      */
-    public record Read(ReadTask task, long askedNanos, long askedTerm) implements Command {
+    public record Read(ReadTask task, long receivedNanos, long attemptedTerm) implements Command {
         /** A read that no leader was asked about yet. */
-        public Read(ReadTask task, long askedNanos) {
-            this(task, askedNanos, 0);
+        public Read(ReadTask task, long receivedNanos) {
+            this(task, receivedNanos, 0);
         }
 
-        Read askedIn(long term) {
-            return new Read(task, askedNanos, term);
+        Read attemptedIn(long term) {
+            return new Read(task, receivedNanos, term);
         }
     }
 
@@ -58,16 +58,16 @@ public final class RaftNode extends RoleBehavior {
     public record Receive(Message message) implements Shared {}
 
     /** A message to that peer was lost, or the peer is unreachable. */
-    public record Lost(long peer) implements Shared {}
+    public record PeerUnreachable(long peer) implements Shared {}
 
     /** Proposals that another member passed on before and believes lost. */
-    public record Repeated(Message.ForwardedProposal proposal) implements Shared {}
+    public record ProposalResent(Message.ForwardedProposal proposal) implements Shared {}
 
     /** Proposals that were to be passed on to the leader but never left this process. */
-    public record Unsent(Message.ForwardedProposal proposal) implements Shared {}
+    public record ProposalUnsent(Message.ForwardedProposal proposal) implements Shared {}
 
     /** The leader had no room for proposals that this member passed on to it. */
-    public record Refused(PeerMessage.Refused by) implements Shared {}
+    public record ProposalsRejected(PeerMessage.Refused rejection) implements Shared {}
 
     /** That peer stops, in good order. */
     public record PeerLeft(long peer) implements Shared {}
@@ -82,28 +82,28 @@ public final class RaftNode extends RoleBehavior {
     public record SnapshotAcknowledged(SnapshotAck ack) implements Shared {}
 
     /** A peer needs the store, although it has the log: its own is corrupt. */
-    public record SendStore(long peer) implements Shared {}
+    public record SendSnapshot(long peer) implements Shared {}
 
     /** The store of this member is corrupt, and this newer one takes its place. */
-    public record ReplaceStore(ReceivedSnapshot store) implements Shared {}
+    public record ReplaceStore(ReceivedSnapshot snapshot) implements Shared {}
 
-    record FromSender(SnapshotSender.Ended ended) implements Shared {}
+    record FromSender(SnapshotSender.Finished finished) implements Shared {}
 
-    record FromReceiver(SnapshotReceiver.Answer answer) implements Shared {}
+    record FromReceiver(SnapshotReceiver.OpenResponse response) implements Shared {}
 
-    record FromLogReader(Event.LogRead read) implements Shared {}
+    record FromWalReader(Event.LogRead read) implements Shared {}
 
-    record FromLog(WalWriter.Event event) implements Shared {}
+    record FromWalWriter(WalWriter.Event event) implements Shared {}
 
-    record FromApplier(Applier.Progress progress) implements Shared {}
+    record FromApplier(Applier.Report report) implements Shared {}
 
     /** The messages that were in the mailbox before this one are gathered: hand them to the rules as one batch. */
-    enum Gathered implements Shared {
+    enum SubmitBatch implements Shared {
         INSTANCE
     }
 
     /** Appends that {@link CommitNotifier} kept back may be due. */
-    enum NewsDue implements Shared {
+    enum CommitNotificationDue implements Shared {
         INSTANCE
     }
 
@@ -111,43 +111,44 @@ public final class RaftNode extends RoleBehavior {
         INSTANCE
     }
 
-    private final RaftNodeDependencies parts;
+    private final RaftNodeDependencies dependencies;
     private final EffectExecutor effects;
 
-    private RaftNode(ActorContext<Command> context, RaftNodeDependencies parts) {
+    private RaftNode(ActorContext<Command> context, RaftNodeDependencies dependencies) {
         super(context);
-        this.parts = parts;
-        ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromLog::new);
-        ActorRef<Applier.Progress> progress = context.messageAdapter(Applier.Progress.class, FromApplier::new);
-        var failpoints = parts.environment().failpoints();
-        var walWriter = context.spawn(Supervision.vital(WalWriter.create(log), failpoints), "wal-writer");
-        var applier =
-                context.spawn(Supervision.vital(Applier.create(parts.applierParts(progress)), failpoints), "applier");
+        this.dependencies = dependencies;
+        ActorRef<WalWriter.Event> log = context.messageAdapter(WalWriter.Event.class, FromWalWriter::new);
+        ActorRef<Applier.Report> report = context.messageAdapter(Applier.Report.class, FromApplier::new);
+        var failpoints = dependencies.environment().failpoints();
+        var walWriter = context.spawn(Supervision.stopOnFailure(WalWriter.create(log), failpoints), "wal-writer");
+        var applier = context.spawn(
+                Supervision.stopOnFailure(Applier.create(dependencies.applierDependencies(report)), failpoints),
+                "applier");
         context.watch(walWriter);
         context.watch(applier);
         this.effects = new EffectExecutor(
                 context.getSelf(),
-                parts,
+                dependencies,
                 walWriter,
                 applier,
-                new SnapshotSenders<>(context, parts.snapshots(), failpoints, FromSender::new),
-                context.messageAdapter(SnapshotReceiver.Answer.class, FromReceiver::new),
-                context.messageAdapter(Event.LogRead.class, FromLogReader::new),
+                new SnapshotSenders<>(context, dependencies.snapshots(), failpoints, FromSender::new),
+                context.messageAdapter(SnapshotReceiver.OpenResponse.class, FromReceiver::new),
+                context.messageAdapter(Event.LogRead.class, FromWalReader::new),
                 context.getLog());
     }
 
-    public static Behavior<Command> create(RaftNodeDependencies parts) {
-        return Behaviors.setup(context -> new RaftNode(context, parts));
+    public static Behavior<Command> create(RaftNodeDependencies dependencies) {
+        return Behaviors.setup(context -> new RaftNode(context, dependencies));
     }
 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case FromLog(WalWriter.Recovered recovered) -> {
+            case FromWalWriter(WalWriter.Recovered recovered) -> {
                 return onRecovered(recovered);
             }
-            case Propose propose -> effects.intake().hold(propose.command());
-            case Read read -> effects.intake().add(read);
+            case Propose propose -> effects.batcher().hold(propose.command());
+            case Read read -> effects.batcher().add(read);
             case ChangeMembers change -> effects.hold(change);
             case TransferLeadership transfer -> effects.onTransfer(transfer);
             // Peers send again. Nothing else can arrive before the log is read.
@@ -159,7 +160,7 @@ public final class RaftNode extends RoleBehavior {
     private Behavior<Command> onRecovered(WalWriter.Recovered recovered) {
         return Behaviors.withTimers(timers -> {
             // A fixed delay would add the scheduler's own steps to each tick, about a tenth of every election timeout.
-            timers.startTimerAtFixedRate(Tick.INSTANCE, parts.tick());
+            timers.startTimerAtFixedRate(Tick.INSTANCE, dependencies.tick());
             effects.start(recovered);
             return new FollowerBehavior(getContext(), effects).next();
         });

@@ -29,12 +29,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param connections which other members are connected
  * @param version of this server, told to the others
  * @param receiver receives stores that leaders send
- * @param logReader reads entries that are no longer in memory
+ * @param walReader reads entries that are no longer in memory
  * @param snapshots what a leader needs to send its store
  * @param onStatus called with each new status, on the node's thread; must not block
- * @param onMembers run when the table of members has changed, on the node's thread; must not block
+ * @param onMembershipChange run when the table of members has changed, on the node's thread; must not block
  * @param tick length of a tick
- * @param headStart shorten the first election timeout if there is no leader to wait for
+ * @param initialTickAdvance shorten the first election timeout if there is no leader to wait for
  * @param requestTimeout T (spec OP-61)
  * @param snapshotCount applied entries between two snapshot marks in the log
  * @param catchupEntries entries kept behind a mark
@@ -44,25 +44,26 @@ public record RaftNodeDependencies(
         Environment environment,
         StateMachine state,
         PendingResponses pending,
-        ReadExecutor readers,
+        ReadExecutor readExecutor,
         PeerTransport peers,
         PeerConnections connections,
         ServerVersion version,
         ActorRef<WatchHub.Command> watchHub,
         ActorRef<Lessor.Command> lessor,
-        ActorRef<StoreFlusher.Command> keeper,
+        ActorRef<StoreFlusher.Command> flusher,
         ActorRef<SnapshotReceiver.Command> receiver,
-        ActorRef<WalReader.Read> logReader,
+        ActorRef<WalReader.Read> walReader,
         SnapshotSource snapshots,
         Consumer<RaftStatus> onStatus,
-        Runnable onMembers,
+        Runnable onMembershipChange,
         Duration tick,
-        boolean headStart,
+        boolean initialTickAdvance,
         Duration requestTimeout,
         long snapshotCount,
         long catchupEntries,
         MemberMetrics metrics) {
-    ApplierDependencies applierParts(ActorRef<Applier.Progress> owner) {
-        return new ApplierDependencies(state, pending, readers, owner, watchHub, lessor, keeper, environment, metrics);
+    ApplierDependencies applierDependencies(ActorRef<Applier.Report> owner) {
+        return new ApplierDependencies(
+                state, pending, readExecutor, owner, watchHub, lessor, flusher, environment, metrics);
     }
 }

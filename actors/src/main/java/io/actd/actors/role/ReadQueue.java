@@ -13,7 +13,7 @@ final class ReadQueue {
     private static final class Batch {
         final List<RaftNode.Read> reads;
         final long term;
-        boolean foundSlow;
+        boolean countedSlow;
 
         Batch(List<RaftNode.Read> reads, long term) {
             this.reads = reads;
@@ -21,12 +21,12 @@ final class ReadQueue {
         }
     }
 
-    private final Map<Long, Batch> asked = new HashMap<>();
+    private final Map<Long, Batch> pending = new HashMap<>();
     private long lastReadId;
 
     /** Registers a batch asked in that term; returns its id. */
-    long ask(List<RaftNode.Read> reads, long term) {
-        asked.put(++lastReadId, new Batch(reads, term));
+    long register(List<RaftNode.Read> reads, long term) {
+        pending.put(++lastReadId, new Batch(reads, term));
         return lastReadId;
     }
 
@@ -34,8 +34,8 @@ final class ReadQueue {
      * The read index is known: returns the reads, which may run once it is applied. Empty if they were refused
      * meanwhile.
      */
-    List<ReadTask> ready(long readId) {
-        var batch = asked.remove(readId);
+    List<ReadTask> takeReady(long readId) {
+        var batch = pending.remove(readId);
         if (batch == null) return List.of();
         var tasks = new ArrayList<ReadTask>(batch.reads.size());
         for (var read : batch.reads) tasks.add(read.task());
@@ -43,42 +43,42 @@ final class ReadQueue {
     }
 
     /** The rules dropped the batch: returns its reads, marked with the term in which they were asked. */
-    List<RaftNode.Read> dropped(long readId) {
-        var batch = asked.remove(readId);
+    List<RaftNode.Read> takeDropped(long readId) {
+        var batch = pending.remove(readId);
         if (batch == null) return List.of();
         var reads = new ArrayList<RaftNode.Read>(batch.reads.size());
-        for (var read : batch.reads) reads.add(read.askedIn(batch.term));
+        for (var read : batch.reads) reads.add(read.attemptedIn(batch.term));
         return reads;
     }
 
     /** How many batches have waited since before that moment; each is counted once. */
-    int countSlow(long askedBeforeNanos) {
+    int countSlow(long cutoffNanos) {
         int slow = 0;
-        for (var batch : asked.values()) {
-            if (batch.foundSlow || batch.reads.getFirst().askedNanos() - askedBeforeNanos >= 0) continue;
-            batch.foundSlow = true;
+        for (var batch : pending.values()) {
+            if (batch.countedSlow || batch.reads.getFirst().receivedNanos() - cutoffNanos >= 0) continue;
+            batch.countedSlow = true;
             slow++;
         }
         return slow;
     }
 
     /** Refuses reads asked before that moment; returns how many. */
-    int expire(long askedBeforeNanos, EtcdError refusal) {
+    int expire(long cutoffNanos, EtcdError error) {
         int expired = 0;
-        var batches = asked.values().iterator();
+        var batches = pending.values().iterator();
         while (batches.hasNext()) {
             var batch = batches.next().reads;
-            expired += expire(batch, askedBeforeNanos, refusal);
+            expired += expire(batch, cutoffNanos, error);
             if (batch.isEmpty()) batches.remove();
         }
         return expired;
     }
 
-    static int expire(List<RaftNode.Read> reads, long askedBeforeNanos, EtcdError refusal) {
+    static int expire(List<RaftNode.Read> reads, long cutoffNanos, EtcdError error) {
         int before = reads.size();
         reads.removeIf(read -> {
-            boolean late = read.askedNanos() - askedBeforeNanos < 0;
-            if (late) read.task().refused(refusal);
+            boolean late = read.receivedNanos() - cutoffNanos < 0;
+            if (late) read.task().reject(error);
             return late;
         });
         return before - reads.size();

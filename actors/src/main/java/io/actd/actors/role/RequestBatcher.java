@@ -18,12 +18,12 @@ final class RequestBatcher {
 
     private final PendingResponses pending;
     private final MemberMetrics metrics;
-    private boolean batchAnnounced;
+    private boolean batchScheduled;
     private List<Payload> proposals = new ArrayList<>();
     private List<RaftNode.Read> reads = new ArrayList<>();
-    private boolean someAskedBefore;
+    private boolean hasRetriedReads;
     /** Proposals to be gathered with the next tick. */
-    private final List<Command> later = new ArrayList<>();
+    private final List<Command> deferred = new ArrayList<>();
 
     RequestBatcher(PendingResponses pending, MemberMetrics metrics) {
         this.pending = pending;
@@ -40,41 +40,41 @@ final class RequestBatcher {
 
     /** Keeps a proposal until a leader is known (spec LM-1). */
     void hold(Command command) {
-        pending.proposed(command.requestId(), 0);
+        pending.setProposalTerm(command.requestId(), 0);
         if (proposals.size() < MAX_HELD) proposals.add(command);
-        else refuse(command, EtcdError.TOO_MANY_REQUESTS);
+        else reject(command, EtcdError.TOO_MANY_REQUESTS);
     }
 
     /**
      * Takes back a proposal that is in no log and not on its way to a leader. It is gathered again only with the next
      * {@link #tick}: at once, a full queue to the leader would keep this actor busy.
      */
-    void addLater(Command command) {
-        pending.proposed(command.requestId(), 0);
-        later.add(command);
+    void defer(Command command) {
+        pending.setProposalTerm(command.requestId(), 0);
+        deferred.add(command);
     }
 
     void tick() {
-        proposals.addAll(later);
-        later.clear();
+        proposals.addAll(deferred);
+        deferred.clear();
     }
 
     /** Takes back a read that the leader did not confirm. */
-    void addAgain(RaftNode.Read read) {
+    void retry(RaftNode.Read read) {
         reads.add(read);
-        someAskedBefore = true;
+        hasRetriedReads = true;
     }
 
-    void refuse(Command command, EtcdError refusal) {
+    void reject(Command command, EtcdError error) {
         metrics.proposalFailed();
-        pending.complete(command.requestId(), Outcome.refused(refusal));
+        pending.complete(command.requestId(), Outcome.failure(error));
     }
 
     /** Takes all gathered proposals, to be handed to the rules in this term. */
     List<Payload> takeProposals(long term) {
         var taken = proposals;
         for (var payload : taken) {
-            if (payload instanceof Command command) pending.proposed(command.requestId(), term);
+            if (payload instanceof Command command) pending.setProposalTerm(command.requestId(), term);
         }
         proposals = new ArrayList<>(taken.size());
         return taken;
@@ -87,11 +87,11 @@ final class RequestBatcher {
     List<RaftNode.Read> takeReads(long term) {
         var taken = reads;
         reads = new ArrayList<>(taken.size());
-        if (someAskedBefore) {
-            someAskedBefore = false;
+        if (hasRetriedReads) {
+            hasRetriedReads = false;
             taken.removeIf(read -> {
-                boolean leaderChanged = read.askedTerm() != 0 && read.askedTerm() != term;
-                if (leaderChanged) read.task().refused(EtcdError.LEADER_CHANGED);
+                boolean leaderChanged = read.attemptedTerm() != 0 && read.attemptedTerm() != term;
+                if (leaderChanged) read.task().reject(EtcdError.LEADER_CHANGED);
                 return leaderChanged;
             });
         }
@@ -99,26 +99,26 @@ final class RequestBatcher {
     }
 
     /** Refuses gathered proposals made before that moment, which the rules will never see; returns how many. */
-    int expireProposals(long askedBeforeNanos, EtcdError refusal) {
+    int expireProposals(long cutoffNanos, EtcdError error) {
         int before = proposals.size();
         proposals.removeIf(payload ->
-                payload instanceof Command command && pending.expire(command.requestId(), askedBeforeNanos, refusal));
+                payload instanceof Command command && pending.expire(command.requestId(), cutoffNanos, error));
         return before - proposals.size();
     }
 
     /** Refuses gathered reads asked before that moment; returns how many. */
-    int expireReads(long askedBeforeNanos, EtcdError refusal) {
-        return ReadQueue.expire(reads, askedBeforeNanos, refusal);
+    int expireReads(long cutoffNanos, EtcdError error) {
+        return ReadQueue.expire(reads, cutoffNanos, error);
     }
 
     /** Announces a batch. False if nothing waits, or if a batch is announced already. */
-    boolean announceBatch() {
-        if (batchAnnounced || (proposals.isEmpty() && reads.isEmpty())) return false;
-        batchAnnounced = true;
+    boolean scheduleBatch() {
+        if (batchScheduled || (proposals.isEmpty() && reads.isEmpty())) return false;
+        batchScheduled = true;
         return true;
     }
 
-    void batchTaken() {
-        batchAnnounced = false;
+    void onBatchStarted() {
+        batchScheduled = false;
     }
 }

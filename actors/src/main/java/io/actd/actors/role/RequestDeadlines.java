@@ -12,39 +12,44 @@ final class RequestDeadlines {
     /** A read index that takes longer is counted as slow (spec OP-105). */
     private static final long SLOW_READ_NANOS = 500_000_000;
 
-    private final RaftNodeDependencies parts;
-    private final RequestBatcher intake;
+    private final RaftNodeDependencies dependencies;
+    private final RequestBatcher batcher;
     private final ConfChangeQueue changes;
     private final ReadQueue reads;
     private final TimeoutClassifier timeouts;
 
-    RequestDeadlines(RaftNodeDependencies parts, RequestBatcher intake, ConfChangeQueue changes, ReadQueue reads) {
-        this.parts = parts;
-        this.intake = intake;
+    RequestDeadlines(
+            RaftNodeDependencies dependencies, RequestBatcher batcher, ConfChangeQueue changes, ReadQueue reads) {
+        this.dependencies = dependencies;
+        this.batcher = batcher;
         this.changes = changes;
         this.reads = reads;
         this.timeouts = new TimeoutClassifier(
-                parts.connections(),
-                parts.raft().self(),
-                parts.tick().multipliedBy(parts.raft().electionTicks()).toNanos());
+                dependencies.connections(),
+                dependencies.raft().self(),
+                dependencies
+                        .tick()
+                        .multipliedBy(dependencies.raft().electionTicks())
+                        .toNanos());
     }
 
     /** The present leader has just become known. */
-    void leaderKnown() {
-        timeouts.leaderKnown(parts.environment().clock().nanoTime());
+    void onLeaderElected() {
+        timeouts.onLeaderElected(dependencies.environment().clock().nanoTime());
     }
 
     void sweep(RaftStatus status, Membership membership) {
-        long now = parts.environment().clock().nanoTime();
-        long deadline = now - parts.requestTimeout().toNanos();
+        long now = dependencies.environment().clock().nanoTime();
+        long deadline = now - dependencies.requestTimeout().toNanos();
         int slowReads = reads.countSlow(now - SLOW_READ_NANOS);
-        for (int i = 0; i < slowReads; i++) parts.metrics().slowReadIndex();
-        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + intake.expireReads(deadline, EtcdError.TIMEOUT);
-        for (int i = 0; i < lateReads; i++) parts.metrics().readIndexFailed();
+        for (int i = 0; i < slowReads; i++) dependencies.metrics().slowReadIndex();
+        int lateReads = reads.expire(deadline, EtcdError.TIMEOUT) + batcher.expireReads(deadline, EtcdError.TIMEOUT);
+        for (int i = 0; i < lateReads; i++) dependencies.metrics().readIndexFailed();
         int proposals = changes.expire(deadline, status.hasLeader() ? EtcdError.TIMEOUT : EtcdError.DEADLINE_EXCEEDED);
         // Proposals that were never handed to the rules will not be applied (spec LM-1). All others still may be.
-        if (!status.hasLeader()) proposals += intake.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
-        proposals += parts.pending().expire(deadline, asked -> timeouts.of(asked, now, status, membership));
-        for (int i = 0; i < proposals; i++) parts.metrics().proposalFailed();
+        if (!status.hasLeader()) proposals += batcher.expireProposals(deadline, EtcdError.DEADLINE_EXCEEDED);
+        proposals +=
+                dependencies.pending().expire(deadline, asked -> timeouts.classify(asked, now, status, membership));
+        for (int i = 0; i < proposals; i++) dependencies.metrics().proposalFailed();
     }
 }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotInstaller {
     private final ActorRef<SnapshotReceiver.Command> receiver;
-    private final ActorRef<SnapshotReceiver.Answer> answers;
+    private final ActorRef<SnapshotReceiver.OpenResponse> replyTo;
     private final ActorRef<Applier.Command> applier;
-    private final WalQueue log;
+    private final WalQueue wal;
     private final MemberMetrics metrics;
     private @Nullable SnapshotMetadata current;
     private @Nullable ReceivedSnapshot opened;
@@ -27,49 +27,50 @@ final class SnapshotInstaller {
 
     SnapshotInstaller(
             ActorRef<SnapshotReceiver.Command> receiver,
-            ActorRef<SnapshotReceiver.Answer> answers,
+            ActorRef<SnapshotReceiver.OpenResponse> replyTo,
             ActorRef<Applier.Command> applier,
-            WalQueue log,
+            WalQueue wal,
             MemberMetrics metrics) {
         this.receiver = receiver;
-        this.answers = answers;
+        this.replyTo = replyTo;
         this.applier = applier;
-        this.log = log;
+        this.wal = wal;
         this.metrics = metrics;
     }
 
-    void ask(SnapshotMetadata mark) {
-        if (current == null) begin(mark);
-        else next = mark;
+    void install(SnapshotMetadata snapshot) {
+        if (current == null) begin(snapshot);
+        else next = snapshot;
     }
 
-    private void begin(SnapshotMetadata mark) {
-        current = mark;
+    private void begin(SnapshotMetadata snapshot) {
+        current = snapshot;
         metrics.installing(true);
-        receiver.tell(new SnapshotReceiver.Open(mark, answers));
+        receiver.tell(new SnapshotReceiver.Open(snapshot, replyTo));
     }
 
     /** Handles the receiver's answer. Returns an event for the rules, null if there is none. */
     @Nullable
-    Event answered(SnapshotReceiver.Answer answer) {
-        return switch (answer) {
-            case SnapshotReceiver.Opened now -> {
-                opened = now.store();
-                log.restart(now.mark());
-                log.writeNext();
+    Event onOpenResponse(SnapshotReceiver.OpenResponse response) {
+        return switch (response) {
+            case SnapshotReceiver.Opened success -> {
+                opened = success.snapshot();
+                wal.restart(success.metadata());
+                wal.writeNext();
                 yield null;
             }
             // The rules still wait for the newer store that they asked for meanwhile.
-            case SnapshotReceiver.NotAtHand not -> beginNext() ? null : new Event.SnapshotAbandoned(not.mark());
+            case SnapshotReceiver.Unavailable unavailable ->
+                beginNext() ? null : new Event.SnapshotAbandoned(unavailable.metadata());
         };
     }
 
     /** The log restarts behind the mark, durably: from now on a start finds the new store. */
-    Event durable(SnapshotMetadata mark) {
+    Event onPersisted(SnapshotMetadata snapshot) {
         applier.tell(new Applier.Install(Objects.requireNonNull(opened)));
         opened = null;
         beginNext();
-        return new Event.SnapshotInstalled(mark);
+        return new Event.SnapshotInstalled(snapshot);
     }
 
     private boolean beginNext() {

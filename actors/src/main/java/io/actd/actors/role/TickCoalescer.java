@@ -9,20 +9,20 @@ import java.time.Duration;
  */
 final class TickCoalescer {
     private final Clock clock;
-    private final long shortestNanos;
+    private final long minIntervalNanos;
     private long lastNanos;
 
     /** @param tick time between two ticks; a tick that comes within a quarter of it after the last does not count */
     TickCoalescer(Clock clock, Duration tick) {
         this.clock = clock;
-        this.shortestNanos = tick.toNanos() / 4;
-        this.lastNanos = clock.nanoTime() - shortestNanos;
+        this.minIntervalNanos = tick.toNanos() / 4;
+        this.lastNanos = clock.nanoTime() - minIntervalNanos;
     }
 
     /** True if the tick that has just arrived counts. */
-    boolean counts() {
+    boolean acceptTick() {
         long now = clock.nanoTime();
-        if (now - lastNanos < shortestNanos) return false;
+        if (now - lastNanos < minIntervalNanos) return false;
         lastNanos = now;
         return true;
     }

@@ -23,15 +23,15 @@ final class TimeoutClassifier {
     }
 
     /** The present leader has just become known. */
-    void leaderKnown(long nowNanos) {
+    void onLeaderElected(long nowNanos) {
         leaderKnownNanos = nowNanos;
     }
 
-    EtcdError of(long askedNanos, long nowNanos, RaftStatus status, Membership membership) {
+    EtcdError classify(long receivedNanos, long nowNanos, RaftStatus status, Membership membership) {
         if (!status.hasLeader()) return EtcdError.TIMEOUT;
-        long beforeLeader = leaderKnownNanos - askedNanos;
+        long beforeLeader = leaderKnownNanos - receivedNanos;
         if (beforeLeader > 0 && beforeLeader < leaderFailureNanos) return EtcdError.TIMEOUT_LEADER_FAIL;
-        long age = nowNanos - askedNanos;
+        long age = nowNanos - receivedNanos;
         boolean connected = status.isLeader()
                 ? connectedToQuorum(age, membership)
                 : connections.connectedNanos(status.leader()) >= age;
@@ -39,8 +39,8 @@ final class TimeoutClassifier {
     }
 
     private boolean connectedToQuorum(long forNanos, Membership membership) {
-        var others = new HashSet<>(membership.voters());
-        int own = others.remove(self) ? 1 : 0;
-        return own + connections.count(others, forNanos) >= membership.quorum();
+        var peers = new HashSet<>(membership.voters());
+        int selfVote = peers.remove(self) ? 1 : 0;
+        return selfVote + connections.countConnected(peers, forNanos) >= membership.quorum();
     }
 }

@@ -25,28 +25,28 @@ final class WalQueue {
     /**
      * A batch that is being written.
      *
-     * @param lasts last entry ids, one for each {@link Effect.Persist} in the batch; the rules get them when it is
+     * @param lastIds last entry ids, one for each {@link Effect.Persist} in the batch; the rules get them when it is
      *     durable
      * @param thenSend messages to send to the peers when it is durable
      * @param saved the snapshot mark written with it, null if there is none
      * @param restart the same mark if the log restarts behind it, else null
      */
-    record UnderWay(
-            List<EntryId> lasts,
+    record InFlightBatch(
+            List<EntryId> lastIds,
             List<Message> thenSend,
             @Nullable SnapshotMetadata saved,
             @Nullable SnapshotMetadata restart) {}
 
-    private static final class Forming {
+    private static final class BatchBuilder {
         final List<Entry> entries;
-        final List<EntryId> lasts = new ArrayList<>();
+        final List<EntryId> lastIds = new ArrayList<>();
         final List<Message> thenSend = new ArrayList<>();
 
         @Nullable
         HardState hardState;
 
         @Nullable
-        SnapshotMetadata mark;
+        SnapshotMetadata snapshot;
 
         /** Entries from this index on may be needed from disk by peers. */
         long keepFromIndex = Long.MAX_VALUE;
@@ -54,30 +54,30 @@ final class WalQueue {
         boolean restarts;
         boolean mustSync;
 
-        Forming(int likelyEntries) {
-            entries = new ArrayList<>(likelyEntries);
+        BatchBuilder(int expectedEntries) {
+            entries = new ArrayList<>(expectedEntries);
         }
 
         boolean isEmpty() {
-            return entries.isEmpty() && lasts.isEmpty() && hardState == null && mark == null;
+            return entries.isEmpty() && lastIds.isEmpty() && hardState == null && snapshot == null;
         }
 
         WalBatch batch() {
-            return new WalBatch(entries, hardState, mark, true, keepFromIndex);
+            return new WalBatch(entries, hardState, snapshot, true, keepFromIndex);
         }
 
-        UnderWay underWay() {
-            return new UnderWay(lasts, thenSend, mark, restarts ? mark : null);
+        InFlightBatch inFlight() {
+            return new InFlightBatch(lastIds, thenSend, snapshot, restarts ? snapshot : null);
         }
     }
 
     private final ActorRef<WalWriter.Append> writer;
     /** Batches to be written before the forming one, each by itself. */
-    private final Deque<Forming> sealed = new ArrayDeque<>();
+    private final Deque<BatchBuilder> sealed = new ArrayDeque<>();
 
-    private Forming forming = new Forming(0);
-    private @Nullable UnderWay underWay;
-    private long ticket;
+    private BatchBuilder open = new BatchBuilder(0);
+    private @Nullable InFlightBatch inFlight;
+    private long batchId;
     /** The last hard state that was written or is on its way. */
     private HardState hardState = HardState.ZERO;
     /**
@@ -86,33 +86,33 @@ final class WalQueue {
      */
     private long restartIndex;
     /** Bytes of the entries added since the last mark. */
-    private long bytesSinceMark;
+    private long bytesSinceSnapshot;
 
     WalQueue(ActorRef<WalWriter.Append> writer) {
         this.writer = writer;
     }
 
     /** Takes over the state found in the log. */
-    void recovered(HardState state, long bytesBehindMark) {
+    void onRecovered(HardState state, long bytesAfterSnapshot) {
         hardState = state;
-        bytesSinceMark = bytesBehindMark;
+        bytesSinceSnapshot = bytesAfterSnapshot;
     }
 
     void add(Effect.Persist persist) {
-        var entries = forming.entries;
+        var entries = open.entries;
         for (var entry : persist.entries()) {
             // A replaced suffix that was never written need not be written at all.
             while (!entries.isEmpty() && entries.getLast().index() >= entry.index()) entries.removeLast();
             entries.add(entry);
-            bytesSinceMark += entry.sizeBytes();
+            bytesSinceSnapshot += entry.sizeBytes();
         }
         if (persist.hardState() != null) {
-            hardState = committing(persist.hardState(), restartIndex);
-            forming.hardState = hardState;
+            hardState = withMinCommitIndex(persist.hardState(), restartIndex);
+            open.hardState = hardState;
         }
-        forming.lasts.add(persist.last());
-        forming.thenSend.addAll(persist.thenSend());
-        forming.mustSync |= persist.mustSync();
+        open.lastIds.add(persist.last());
+        open.thenSend.addAll(persist.thenSend());
+        open.mustSync |= persist.mustSync();
     }
 
     /**
@@ -120,59 +120,57 @@ final class WalQueue {
      *
      * @param keepFromIndex entries from there on may still be read back
      */
-    void add(SnapshotMetadata snapshotMark, long keepFromIndex) {
-        bytesSinceMark = 0;
-        forming.mark = snapshotMark;
-        forming.keepFromIndex = keepFromIndex;
-        forming.mustSync = true;
+    void add(SnapshotMetadata snapshot, long keepFromIndex) {
+        bytesSinceSnapshot = 0;
+        open.snapshot = snapshot;
+        open.keepFromIndex = keepFromIndex;
+        open.mustSync = true;
     }
 
     /**
      * A store received from the leader is to be installed: the log restarts behind its mark. Later entries come from a
      * leader that has the mark, so they never contradict it (Leader Completeness, §5.4).
      */
-    void restart(SnapshotMetadata snapshotMark) {
-        if (!forming.isEmpty()) sealed.add(forming);
-        restartIndex = snapshotMark.index();
-        hardState = committing(hardState, restartIndex);
-        var restart = new Forming(0);
-        restart.mark = snapshotMark;
+    void restart(SnapshotMetadata snapshot) {
+        if (!open.isEmpty()) sealed.add(open);
+        restartIndex = snapshot.index();
+        hardState = withMinCommitIndex(hardState, restartIndex);
+        var restart = new BatchBuilder(0);
+        restart.snapshot = snapshot;
         restart.hardState = hardState;
         restart.restarts = true;
         sealed.add(restart);
-        forming = new Forming(0);
+        open = new BatchBuilder(0);
     }
 
-    long bytesSinceMark() {
-        return bytesSinceMark;
+    long bytesSinceSnapshot() {
+        return bytesSinceSnapshot;
     }
 
-    private static HardState committing(HardState state, long atLeastIndex) {
-        return state.commitIndex() >= atLeastIndex
-                ? state
-                : new HardState(state.currentTerm(), state.votedFor(), atLeastIndex);
+    private static HardState withMinCommitIndex(HardState state, long minIndex) {
+        return state.commitIndex() >= minIndex ? state : new HardState(state.currentTerm(), state.votedFor(), minIndex);
     }
 
     /**
      * Sends the next batch if the writer is free. A new commit index alone waits for the next batch with more in it.
      */
     void writeNext() {
-        if (underWay != null) return;
+        if (inFlight != null) return;
         var next = sealed.poll();
         if (next == null) {
-            if (!forming.mustSync) return;
-            next = forming;
-            forming = new Forming(next.entries.size());
+            if (!open.mustSync) return;
+            next = open;
+            open = new BatchBuilder(next.entries.size());
         }
-        underWay = next.underWay();
-        writer.tell(new WalWriter.Append(next.batch(), ++ticket));
+        inFlight = next.inFlight();
+        writer.tell(new WalWriter.Append(next.batch(), ++batchId));
     }
 
     /** The batch under way is durable: returns it and sends the next. */
-    UnderWay onPersisted(long persistedTicket) {
-        var done = underWay;
-        Invariant.check(done != null && persistedTicket == ticket, "one-batch-under-way", persistedTicket, ticket);
-        underWay = null;
+    InFlightBatch onPersisted(long persistedBatchId) {
+        var done = inFlight;
+        Invariant.check(done != null && persistedBatchId == batchId, "one-batch-under-way", persistedBatchId, batchId);
+        inFlight = null;
         writeNext();
         return Objects.requireNonNull(done);
     }

@@ -7,39 +7,39 @@ import io.actd.raft.SnapshotMetadata;
 
 /** A copy of the store that is being received. */
 final class IncomingSnapshot {
-    final SnapshotMetadata mark;
+    final SnapshotMetadata metadata;
     final long from;
-    final long begunNanos;
+    final long startNanos;
     private final long transferId;
-    private final SnapshotRestorer builder;
+    private final SnapshotRestorer restorer;
     long nextSeq;
     private boolean closed;
 
-    IncomingSnapshot(long from, long transferId, SnapshotMetadata mark, SnapshotRestorer builder, long nowNanos) {
+    IncomingSnapshot(long from, long transferId, SnapshotMetadata metadata, SnapshotRestorer restorer, long nowNanos) {
         this.from = from;
         this.transferId = transferId;
-        this.mark = mark;
-        this.builder = builder;
-        this.begunNanos = nowNanos;
+        this.metadata = metadata;
+        this.restorer = restorer;
+        this.startNanos = nowNanos;
     }
 
-    boolean isOf(SnapshotChunk chunk) {
+    boolean owns(SnapshotChunk chunk) {
         return chunk.from() == from && chunk.transferId() == transferId;
     }
 
     void add(SnapshotChunk chunk) {
-        builder.add(chunk.bytes().asReadOnlyByteBuffer(), chunk.last());
+        restorer.add(chunk.bytes().asReadOnlyByteBuffer(), chunk.last());
         nextSeq++;
     }
 
     /** Returns the received store, open. The caller must close it. */
-    Backend handOver() {
+    Backend takeBackend() {
         closed = true;
-        return builder.handOver();
+        return restorer.handOver();
     }
 
     void close() {
-        if (!closed) builder.close();
+        if (!closed) restorer.close();
         closed = true;
     }
 }

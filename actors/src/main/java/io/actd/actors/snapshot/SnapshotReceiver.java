@@ -44,28 +44,28 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     public record Chunk(SnapshotChunk chunk) implements Command {}
 
     /** The rules want the store of this mark installed: load it. */
-    public record Open(SnapshotMetadata mark, ActorRef<Answer> replyTo) implements Command {}
+    public record Open(SnapshotMetadata metadata, ActorRef<OpenResponse> replyTo) implements Command {}
 
     /** The member's store is corrupt: load the last copy that arrived whole. Answered only if there is one. */
-    public record OpenLast(ActorRef<Answer> replyTo) implements Command {}
+    public record OpenLast(ActorRef<OpenResponse> replyTo) implements Command {}
 
     private enum Tick implements Command {
         INSTANCE
     }
 
     /** The answer to {@link Open}. */
-    public sealed interface Answer {
-        SnapshotMetadata mark();
+    public sealed interface OpenResponse {
+        SnapshotMetadata metadata();
     }
 
     /** The store is open. It counts once the log has its mark. */
-    public record Opened(SnapshotMetadata mark, ReceivedSnapshot store) implements Answer {}
+    public record Opened(SnapshotMetadata metadata, ReceivedSnapshot snapshot) implements OpenResponse {}
 
     /** The store is not here: it did not arrive whole, or a newer one did. */
-    public record NotAtHand(SnapshotMetadata mark) implements Answer {}
+    public record Unavailable(SnapshotMetadata metadata) implements OpenResponse {}
 
     /** The parts that the receiver works with. */
-    public record Parts(
+    public record Dependencies(
             PeerIdentity self,
             PeerTransport peers,
             StateMachine state,
@@ -75,29 +75,30 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             SnapshotMetrics metrics) {}
 
     /** A copy that arrived whole and is durable. It stays open, since it is likely to be wanted soon. */
-    private record Complete(SnapshotMetadata mark, Backend engine) {}
+    private record CompleteSnapshot(SnapshotMetadata metadata, Backend backend) {}
 
-    private final Parts parts;
+    private final Dependencies dependencies;
     /** The highest transfer id of each sender: other transfers up to that id are over. Cleared after a long silence. */
     private final Map<Long, Long> lastTransferIds = new HashMap<>();
 
-    private long transferHeardNanos;
+    private long lastChunkNanos;
     private @Nullable IncomingSnapshot current;
-    private @Nullable Complete complete;
+    private @Nullable CompleteSnapshot complete;
     /** The store that is open and on its way to the applier. */
     private @Nullable Opened opened;
 
-    private SnapshotReceiver(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    private SnapshotReceiver(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
         super(context);
         context.setLoggerName(SnapshotReceiver.class); // with timers the logger would get another name
-        this.parts = parts;
-        this.transferHeardNanos = now();
+        this.dependencies = dependencies;
+        this.lastChunkNanos = now();
         timers.startTimerWithFixedDelay(
-                Tick.INSTANCE, parts.settings().patience().dividedBy(10));
+                Tick.INSTANCE, dependencies.settings().idleTimeout().dividedBy(10));
     }
 
-    public static Behavior<Command> create(Parts parts) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, parts)));
+    public static Behavior<Command> create(Dependencies dependencies) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new SnapshotReceiver(context, timers, dependencies)));
     }
 
     /** Where this actor must run: it blocks. */
@@ -111,7 +112,8 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
             case Chunk(SnapshotChunk chunk) -> onChunk(chunk);
             case Open open -> onOpen(open);
             case OpenLast open -> {
-                if (complete != null && !isApplied(complete.mark())) onOpen(new Open(complete.mark(), open.replyTo()));
+                if (complete != null && !isApplied(complete.metadata()))
+                    onOpen(new Open(complete.metadata(), open.replyTo()));
             }
             case Tick tick -> onTick();
         }
@@ -121,10 +123,10 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PostStop) {
-            drop(current);
-            if (complete != null) complete.engine().close();
-            if (opened != null && !isApplied(opened.mark()))
-                opened.store().state().close();
+            abort(current);
+            if (complete != null) complete.backend().close();
+            if (opened != null && !isApplied(opened.metadata()))
+                opened.snapshot().state().close();
         }
         return this;
     }
@@ -132,12 +134,12 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     // ---- receiving
 
     private void onChunk(SnapshotChunk chunk) {
-        if (isAtHand(chunk.mark())) {
+        if (isAvailable(chunk.mark())) {
             acknowledge(chunk, chunk.seq() + 1, true);
-        } else if (current != null && current.isOf(chunk)) {
-            take(current, chunk);
+        } else if (current != null && current.owns(chunk)) {
+            accept(current, chunk);
         } else if (chunk.transferId() <= lastTransferIds.getOrDefault(chunk.from(), 0L)) {
-            refuse(chunk, "the transfer is over");
+            reject(chunk, "the transfer is over");
         } else if (chunk.seq() > 0) {
             // The first chunk is lost, or this process is newer than the transfer.
             acknowledge(chunk, 0, false);
@@ -147,48 +149,50 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     }
 
     /** True if this copy need not be sent: it is applied, about to be applied, or already here. */
-    private boolean isAtHand(SnapshotMetadata mark) {
-        return isApplied(mark)
-                || (opened != null && mark.index() <= opened.mark().index())
-                || (complete != null && mark.id().equals(complete.mark().id()));
+    private boolean isAvailable(SnapshotMetadata metadata) {
+        return isApplied(metadata)
+                || (opened != null && metadata.index() <= opened.metadata().index())
+                || (complete != null && metadata.id().equals(complete.metadata().id()));
     }
 
-    private boolean isApplied(SnapshotMetadata mark) {
-        return mark.index() <= parts.state().appliedIndex();
+    private boolean isApplied(SnapshotMetadata metadata) {
+        return metadata.index() <= dependencies.state().appliedIndex();
     }
 
     private void begin(SnapshotChunk first) {
-        drop(current);
+        abort(current);
         current = null;
         lastTransferIds.put(first.from(), first.transferId());
-        parts.metrics().receiving(first.from());
+        dependencies.metrics().onReceiveStarted(first.from());
         try {
-            if (complete != null && complete.mark().index() == first.mark().index()) removeComplete();
-            var builder = parts.stores().build(parts.self().clusterId(), first.mark());
-            current = new IncomingSnapshot(first.from(), first.transferId(), first.mark(), builder, now());
+            if (complete != null && complete.metadata().index() == first.mark().index()) removeComplete();
+            var restorer = dependencies.stores().build(dependencies.self().clusterId(), first.mark());
+            current = new IncomingSnapshot(first.from(), first.transferId(), first.mark(), restorer, now());
             log(Level.INFO, first.mark(), "receiving database snapshot");
-            take(current, first);
+            accept(current, first);
         } catch (UncheckedIOException e) {
-            if (current == null) parts.metrics().notReceived(first.from());
-            refuse(first, "cannot begin: " + e.getMessage());
+            if (current == null) dependencies.metrics().onReceiveFailed(first.from());
+            reject(first, "cannot begin: " + e.getMessage());
         }
     }
 
-    private void take(IncomingSnapshot transfer, SnapshotChunk chunk) {
-        transferHeardNanos = now();
+    private void accept(IncomingSnapshot transfer, SnapshotChunk chunk) {
+        lastChunkNanos = now();
         if (chunk.seq() == transfer.nextSeq) {
-            long begun = now();
+            long startNanos = now();
             try {
                 transfer.add(chunk);
             } catch (CorruptSnapshotException | UncheckedIOException e) {
-                drop(transfer);
+                abort(transfer);
                 current = null;
-                refuse(chunk, String.valueOf(e.getMessage()));
+                reject(chunk, String.valueOf(e.getMessage()));
                 return;
             }
             if (chunk.last()) {
-                parts.metrics().received(chunk.from(), now() - transfer.begunNanos, now() - begun);
-                completed(transfer);
+                dependencies
+                        .metrics()
+                        .onReceiveSucceeded(chunk.from(), now() - transfer.startNanos, now() - startNanos);
+                finish(transfer);
                 acknowledge(chunk, transfer.nextSeq, true);
                 return;
             }
@@ -196,61 +200,63 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         acknowledge(chunk, transfer.nextSeq, false);
     }
 
-    private void completed(IncomingSnapshot transfer) {
+    private void finish(IncomingSnapshot transfer) {
         current = null;
         removeComplete();
-        complete = new Complete(transfer.mark, transfer.handOver());
-        log(Level.INFO, transfer.mark, "received and saved database snapshot");
+        complete = new CompleteSnapshot(transfer.metadata, transfer.takeBackend());
+        log(Level.INFO, transfer.metadata, "received and saved database snapshot");
     }
 
-    private void acknowledge(SnapshotChunk chunk, long nextSeq, boolean whole) {
-        answer(chunk, nextSeq, whole, "");
+    private void acknowledge(SnapshotChunk chunk, long nextSeq, boolean finished) {
+        sendAck(chunk, nextSeq, finished, "");
     }
 
-    private void refuse(SnapshotChunk chunk, String reason) {
+    private void reject(SnapshotChunk chunk, String reason) {
         log(Level.WARN, chunk.mark(), "refused a part of the store: " + reason);
-        answer(chunk, 0, false, reason);
+        sendAck(chunk, 0, false, reason);
     }
 
-    private void answer(SnapshotChunk chunk, long nextSeq, boolean whole, String failure) {
-        long self = parts.self().memberId();
-        parts.peers().send(new SnapshotAck(self, chunk.from(), chunk.transferId(), nextSeq, whole, failure));
+    private void sendAck(SnapshotChunk chunk, long nextSeq, boolean finished, String failure) {
+        long self = dependencies.self().memberId();
+        dependencies.peers().send(new SnapshotAck(self, chunk.from(), chunk.transferId(), nextSeq, finished, failure));
     }
 
     // ---- opening
 
     private void onOpen(Open open) {
-        var mark = open.mark();
-        if (opened != null && opened.mark().id().equals(mark.id())) {
+        var metadata = open.metadata();
+        if (opened != null && opened.metadata().id().equals(metadata.id())) {
             open.replyTo().tell(opened); // it may still wait to replace a corrupt store
             return;
         }
-        if (complete == null || !complete.mark().id().equals(mark.id())) {
-            open.replyTo().tell(new NotAtHand(mark));
+        if (complete == null || !complete.metadata().id().equals(metadata.id())) {
+            open.replyTo().tell(new Unavailable(metadata));
             return;
         }
-        var engine = complete.engine();
+        var backend = complete.backend();
         complete = null;
-        var store = load(mark, engine);
-        if (store == null) {
-            open.replyTo().tell(new NotAtHand(mark));
+        var snapshot = load(metadata, backend);
+        if (snapshot == null) {
+            open.replyTo().tell(new Unavailable(metadata));
             return;
         }
-        log(Level.INFO, mark, "applySnapshot: opened snapshot backend"); // spec OP-89
-        opened = new Opened(mark, store);
+        log(Level.INFO, metadata, "applySnapshot: opened snapshot backend"); // spec OP-89
+        opened = new Opened(metadata, snapshot);
         open.replyTo().tell(opened);
     }
 
-    private @Nullable ReceivedSnapshot load(SnapshotMetadata mark, Backend engine) {
+    private @Nullable ReceivedSnapshot load(SnapshotMetadata metadata, Backend backend) {
         try {
-            var loaded = parts.state()
-                    .load(new BufferedBackend(engine, parts.environment().failpoints()));
-            if (loaded.mark().id().equals(mark.id()))
-                return new ReceivedSnapshot(StoreDirectories.nameOf(mark.index()), loaded);
+            var loaded = dependencies
+                    .state()
+                    .load(new BufferedBackend(
+                            backend, dependencies.environment().failpoints()));
+            if (loaded.mark().id().equals(metadata.id()))
+                return new ReceivedSnapshot(StoreDirectories.nameOf(metadata.index()), loaded);
             loaded.close();
         } catch (UncheckedIOException e) {
-            getContext().getLog().error("the store received up to {} cannot be loaded", mark.index(), e);
-            engine.close();
+            getContext().getLog().error("the store received up to {} cannot be loaded", metadata.index(), e);
+            backend.close();
         }
         return null;
     }
@@ -258,50 +264,50 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
     // ---- cleaning up
 
     private void onTick() {
-        if (opened != null && isApplied(opened.mark())) opened = null;
-        if (complete != null && isApplied(complete.mark())) removeComplete();
-        if (now() - transferHeardNanos > parts.settings().patience().toNanos()) {
+        if (opened != null && isApplied(opened.metadata())) opened = null;
+        if (complete != null && isApplied(complete.metadata())) removeComplete();
+        if (now() - lastChunkNanos > dependencies.settings().idleTimeout().toNanos()) {
             // No late chunk can come by now, and a leader whose clock was set back must be heard again some day.
             lastTransferIds.clear();
             if (current == null) return;
-            log(Level.INFO, current.mark, "the leader stopped sending the store");
-            drop(current);
+            log(Level.INFO, current.metadata, "the leader stopped sending the store");
+            abort(current);
             current = null;
         }
     }
 
     private void removeComplete() {
         if (complete == null) return;
-        complete.engine().close();
-        remove(complete.mark());
+        complete.backend().close();
+        remove(complete.metadata());
         complete = null;
     }
 
-    private void drop(@Nullable IncomingSnapshot transfer) {
+    private void abort(@Nullable IncomingSnapshot transfer) {
         if (transfer == null) return;
-        parts.metrics().notReceived(transfer.from);
+        dependencies.metrics().onReceiveFailed(transfer.from);
         transfer.close();
-        remove(transfer.mark);
+        remove(transfer.metadata);
     }
 
     /** Removes a received store. If that fails, the next start removes it. */
-    private void remove(SnapshotMetadata mark) {
+    private void remove(SnapshotMetadata metadata) {
         try {
-            parts.stores().delete(StoreDirectories.nameOf(mark.index()));
+            dependencies.stores().delete(StoreDirectories.nameOf(metadata.index()));
         } catch (UncheckedIOException e) {
             getContext().getLog().warn("what is left of a received store cannot be removed", e);
         }
     }
 
-    private void log(Level level, SnapshotMetadata mark, String what) {
+    private void log(Level level, SnapshotMetadata metadata, String message) {
         getContext()
                 .getLog()
                 .atLevel(level)
-                .addKeyValue("snapshot-index", mark.index())
-                .log(what);
+                .addKeyValue("snapshot-index", metadata.index())
+                .log(message);
     }
 
     private long now() {
-        return parts.environment().clock().nanoTime();
+        return dependencies.environment().clock().nanoTime();
     }
 }

@@ -36,12 +36,12 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         INSTANCE
     }
 
-    private enum ReadOn implements Command {
+    private enum ResumeReading implements Command {
         INSTANCE
     }
 
     /** A failed transfer is reported a little later, so that the next one does not begin at once. */
-    private enum Rested implements Command {
+    private enum BackoffElapsed implements Command {
         INSTANCE
     }
 
@@ -50,7 +50,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
      *
      * @param delivered the peer has the store up to the mark, durably
      */
-    public record Ended(long peer, long transferId, SnapshotMetadata mark, boolean delivered) {}
+    public record Finished(long peer, long transferId, SnapshotMetadata metadata, boolean delivered) {}
 
     /** Timers fire late. The sender may make up for that much of the delay: two steps of the timer. */
     private static final long CREDIT_NANOS = Duration.ofMillis(20).toNanos();
@@ -60,17 +60,17 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private final SnapshotSettings settings;
     private final long peer;
     private final long transferId;
-    private final ActorRef<Ended> owner;
-    private final SnapshotEncoder copy;
+    private final ActorRef<Finished> owner;
+    private final SnapshotEncoder encoder;
     private final Deque<SnapshotChunk> unacknowledged = new ArrayDeque<>();
-    private final boolean paced;
+    private final boolean throttled;
     private final long storeBytes;
-    private final long begunNanos;
+    private final long startNanos;
     private long nextSeq;
     private boolean allRead;
-    private long heardNanos;
-    private long sentNanos;
-    private long mayReadNanos;
+    private long lastAckNanos;
+    private long lastSendNanos;
+    private long nextReadNanos;
     private boolean failed;
     private boolean delivered;
 
@@ -80,8 +80,8 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
             SnapshotSource source,
             long peer,
             long transferId,
-            boolean paced,
-            ActorRef<Ended> owner) {
+            boolean throttled,
+            ActorRef<Finished> owner) {
         super(context);
         context.setLoggerName(SnapshotSender.class); // with timers the logger would get another name
         this.timers = timers;
@@ -90,26 +90,26 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         this.peer = peer;
         this.transferId = transferId;
         this.owner = owner;
-        this.copy = source.copy();
-        this.paced = paced;
+        this.encoder = source.openEncoder();
+        this.throttled = throttled;
         this.storeBytes = source.state().dbSizeBytes();
-        this.begunNanos = now();
-        this.heardNanos = begunNanos;
-        this.sentNanos = begunNanos;
-        this.mayReadNanos = begunNanos;
+        this.startNanos = now();
+        this.lastAckNanos = startNanos;
+        this.lastSendNanos = startNanos;
+        this.nextReadNanos = startNanos;
         timers.startTimerWithFixedDelay(Tick.INSTANCE, settings.resendAfter().dividedBy(2));
-        source.metrics().sending(peer);
+        source.metrics().onSendStarted(peer);
         log("sending database snapshot", "");
     }
 
     /**
      * @param transferId higher than those of all earlier transfers of this member, in earlier processes too
-     * @param paced send no faster than the settings say, so that clients notice little
+     * @param throttled send no faster than the settings say, so that clients notice little
      */
     static Behavior<Command> create(
-            SnapshotSource source, long peer, long transferId, boolean paced, ActorRef<Ended> owner) {
+            SnapshotSource source, long peer, long transferId, boolean throttled, ActorRef<Finished> owner) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            var sender = new SnapshotSender(context, timers, source, peer, transferId, paced, owner);
+            var sender = new SnapshotSender(context, timers, source, peer, transferId, throttled, owner);
             sender.fillWindow();
             return sender;
         }));
@@ -118,19 +118,19 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     @Override
     public Behavior<Command> onMessage(Command command) {
         return switch (command) {
-            case Rested rested -> tell(false);
+            case BackoffElapsed elapsed -> reportAndStop(false);
             case Acknowledged(SnapshotAck ack) -> failed ? this : onAcknowledged(ack);
             case Tick tick -> failed ? this : onTick();
-            case ReadOn readOn -> failed ? this : fillWindow();
+            case ResumeReading resume -> failed ? this : fillWindow();
         };
     }
 
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PostStop) {
-            copy.close();
-            if (delivered) source.metrics().sent(peer, now() - begunNanos);
-            else source.metrics().notSent(peer);
+            encoder.close();
+            if (delivered) source.metrics().onSendSucceeded(peer, now() - startNanos);
+            else source.metrics().onSendFailed(peer);
         }
         return this;
     }
@@ -138,14 +138,14 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
     private Behavior<Command> fillWindow() {
         long now = now();
         while (unacknowledged.size() < settings.windowChunks() && !allRead) {
-            if (mayReadNanos - now > 0) {
-                timers.startSingleTimer(ReadOn.INSTANCE, Duration.ofNanos(mayReadNanos - now));
+            if (nextReadNanos - now > 0) {
+                timers.startSingleTimer(ResumeReading.INSTANCE, Duration.ofNanos(nextReadNanos - now));
                 return this;
             }
-            long pause = paced ? settings.nanosPerChunk(storeBytes, now - begunNanos) : 0;
-            mayReadNanos = Math.max(mayReadNanos, now - CREDIT_NANOS) + pause;
+            long pause = throttled ? settings.nanosPerChunk(storeBytes, now - startNanos) : 0;
+            nextReadNanos = Math.max(nextReadNanos, now - CREDIT_NANOS) + pause;
             try {
-                send(copy.next(), now);
+                send(encoder.next(), now);
             } catch (UncheckedIOException e) {
                 getContext().getLog().error("the store can not be read", e);
                 return fail("the store can not be read");
@@ -154,13 +154,13 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         return this;
     }
 
-    private void send(SnapshotEncoder.Slice slice, long now) {
-        allRead = slice.last();
-        var bytes = UnsafeByteOperations.unsafeWrap(slice.bytes());
+    private void send(SnapshotEncoder.Slice encoded, long now) {
+        allRead = encoded.last();
+        var bytes = UnsafeByteOperations.unsafeWrap(encoded.bytes());
         var chunk = new SnapshotChunk(
-                source.self().memberId(), peer, transferId, copy.mark(), nextSeq++, slice.last(), bytes);
+                source.self().memberId(), peer, transferId, encoder.mark(), nextSeq++, encoded.last(), bytes);
         unacknowledged.add(chunk);
-        sentNanos = now;
+        lastSendNanos = now;
         source.peers().send(chunk);
     }
 
@@ -169,14 +169,14 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         if (!ack.failure().isEmpty()) return fail(ack.failure());
         if (ack.complete()) {
             log("sent database snapshot", ""); // spec OP-89
-            return tell(true);
+            return reportAndStop(true);
         }
-        heardNanos = now();
+        lastAckNanos = now();
         // The receiver asks for chunks that were acknowledged and dropped: it has restarted.
-        boolean forgotten = ack.nextSeq() == 0
+        boolean receiverRestarted = ack.nextSeq() == 0
                 && !unacknowledged.isEmpty()
                 && unacknowledged.getFirst().seq() > 0;
-        if (forgotten) return fail("the receiver was started anew");
+        if (receiverRestarted) return fail("the receiver was started anew");
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().seq() < ack.nextSeq()) {
             unacknowledged.removeFirst();
         }
@@ -185,9 +185,9 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
 
     private Behavior<Command> onTick() {
         long now = now();
-        if (now - heardNanos > settings.patience().toNanos()) return fail("nothing was heard for too long");
-        if (now - Math.max(sentNanos, heardNanos) > settings.resendAfter().toNanos()) {
-            sentNanos = now;
+        if (now - lastAckNanos > settings.idleTimeout().toNanos()) return fail("nothing was heard for too long");
+        if (now - Math.max(lastSendNanos, lastAckNanos) > settings.resendAfter().toNanos()) {
+            lastSendNanos = now;
             unacknowledged.forEach(source.peers()::send);
         }
         return this;
@@ -197,26 +197,26 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         log("failed to send database snapshot", reason);
         failed = true;
         unacknowledged.clear();
-        copy.close();
-        timers.startSingleTimer(Rested.INSTANCE, settings.resendAfter());
+        encoder.close();
+        timers.startSingleTimer(BackoffElapsed.INSTANCE, settings.resendAfter());
         return this;
     }
 
-    private Behavior<Command> tell(boolean success) {
+    private Behavior<Command> reportAndStop(boolean success) {
         delivered = success;
-        owner.tell(new Ended(peer, transferId, copy.mark(), delivered));
+        owner.tell(new Finished(peer, transferId, encoder.mark(), delivered));
         return Behaviors.stopped();
     }
 
-    private void log(String what, String error) {
+    private void log(String message, String error) {
         var line = getContext()
                 .getLog()
                 .atInfo()
                 .addKeyValue("remote-peer-id", Long.toHexString(peer))
-                .addKeyValue("snapshot-index", copy.mark().index())
+                .addKeyValue("snapshot-index", encoder.mark().index())
                 .addKeyValue("chunks", nextSeq)
-                .addKeyValue("took", Duration.ofNanos(now() - begunNanos));
-        (error.isEmpty() ? line : line.addKeyValue("error", error)).log(what);
+                .addKeyValue("took", Duration.ofNanos(now() - startNanos));
+        (error.isEmpty() ? line : line.addKeyValue("error", error)).log(message);
     }
 
     private long now() {

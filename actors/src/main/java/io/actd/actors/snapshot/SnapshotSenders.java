@@ -16,33 +16,33 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * parent of the senders.
  */
 public final class SnapshotSenders<C> {
-    private record Running(long transferId, ActorRef<SnapshotSender.Command> sender) {}
+    private record Transfer(long transferId, ActorRef<SnapshotSender.Command> sender) {}
 
     private final ActorContext<C> context;
     private final SnapshotSource source;
     private final Failpoints failpoints;
-    private final ActorRef<SnapshotSender.Ended> ended;
-    private final Function<SnapshotSender.Ended, C> message;
-    private final Map<Long, Running> running = new HashMap<>();
+    private final ActorRef<SnapshotSender.Finished> finishedAdapter;
+    private final Function<SnapshotSender.Finished, C> wrapFinished;
+    private final Map<Long, Transfer> running = new HashMap<>();
     /** When a store was last delivered to a peer. Only recent deliveries are kept. */
     private final Map<Long, Long> deliveredNanos = new HashMap<>();
 
     private long lastTransferId;
 
     /**
-     * @param message makes the message that tells the owner of the end of a transfer; the owner then calls
-     *     {@link #hasEnded}
+     * @param wrapFinished makes the message that tells the owner of the end of a transfer; the owner then calls
+     *     {@link #onFinished}
      */
     public SnapshotSenders(
             ActorContext<C> context,
             SnapshotSource source,
             Failpoints failpoints,
-            Function<SnapshotSender.Ended, C> message) {
+            Function<SnapshotSender.Finished, C> wrapFinished) {
         this.context = context;
         this.failpoints = failpoints;
         this.source = source;
-        this.message = message;
-        this.ended = context.messageAdapter(SnapshotSender.Ended.class, message::apply);
+        this.wrapFinished = wrapFinished;
+        this.finishedAdapter = context.messageAdapter(SnapshotSender.Finished.class, wrapFinished::apply);
         // Later processes begin with higher ids, so that a receiver can tell a new transfer from a late chunk.
         this.lastTransferId = source.clock().epochMillis() << 16;
     }
@@ -52,28 +52,30 @@ public final class SnapshotSenders<C> {
      * just before, this one is sent at full speed: clients write so much that the log behind the first store was
      * already gone.
      */
-    public void begin(long peer) {
+    public void start(long peer) {
         stop(peer);
         long id = ++lastTransferId;
         var name = "snapshot-sender-" + id;
-        long justBefore =
-                source.clock().nanoTime() - source.settings().likelyDuration().toNanos();
-        deliveredNanos.values().removeIf(delivered -> delivered - justBefore < 0);
-        boolean paced = !deliveredNanos.containsKey(peer);
-        var behavior = Supervision.vital(SnapshotSender.create(source, peer, id, paced, ended), failpoints);
+        long recentCutoffNanos =
+                source.clock().nanoTime() - source.settings().targetDuration().toNanos();
+        deliveredNanos.values().removeIf(delivered -> delivered - recentCutoffNanos < 0);
+        boolean throttled = !deliveredNanos.containsKey(peer);
+        var behavior = Supervision.stopOnFailure(
+                SnapshotSender.create(source, peer, id, throttled, finishedAdapter), failpoints);
         var sender = context.spawn(behavior, name, StoreFlusher.dispatcher());
         // Reports a sender that fails or cannot even begin. After a regular end this message is late and ignored.
-        context.watchWith(sender, message.apply(new SnapshotSender.Ended(peer, id, SnapshotMetadata.NONE, false)));
-        running.put(peer, new Running(id, sender));
+        context.watchWith(
+                sender, wrapFinished.apply(new SnapshotSender.Finished(peer, id, SnapshotMetadata.NONE, false)));
+        running.put(peer, new Transfer(id, sender));
     }
 
-    /** As {@link #begin}, unless a transfer to that peer is under way. */
-    public void beginIfIdle(long peer) {
-        if (!running.containsKey(peer)) begin(peer);
+    /** As {@link #start}, unless a transfer to that peer is under way. */
+    public void startIfIdle(long peer) {
+        if (!running.containsKey(peer)) start(peer);
     }
 
     /** Passes the answer of a receiver to its sender. Drops it if that transfer is over. */
-    public void acknowledged(SnapshotAck ack) {
+    public void onAck(SnapshotAck ack) {
         var transfer = running.get(ack.from());
         if (transfer != null && transfer.transferId() == ack.transferId()) {
             transfer.sender().tell(new SnapshotSender.Acknowledged(ack));
@@ -81,11 +83,12 @@ public final class SnapshotSenders<C> {
     }
 
     /** True if this ended a transfer under way; false if the message is late. */
-    public boolean hasEnded(SnapshotSender.Ended end) {
-        var transfer = running.get(end.peer());
-        if (transfer == null || transfer.transferId() != end.transferId()) return false;
-        running.remove(end.peer());
-        if (end.delivered()) deliveredNanos.put(end.peer(), source.clock().nanoTime());
+    public boolean onFinished(SnapshotSender.Finished finished) {
+        var transfer = running.get(finished.peer());
+        if (transfer == null || transfer.transferId() != finished.transferId()) return false;
+        running.remove(finished.peer());
+        if (finished.delivered())
+            deliveredNanos.put(finished.peer(), source.clock().nanoTime());
         return true;
     }
 

@@ -15,7 +15,7 @@ public record SnapshotSource(
         Clock clock,
         SnapshotSettings settings,
         SnapshotMetrics metrics) {
-    SnapshotEncoder copy() {
+    SnapshotEncoder openEncoder() {
         return SnapshotEncoder.of(state, self.clusterId(), settings.chunkBytes());
     }
 }

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * entries can not be read the answer is empty, and the leader sends the peer its store instead. Blocks.
  */
 public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
-    public record Read(Effect.ReadLog wanted, ActorRef<Event.LogRead> replyTo) {}
+    public record Read(Effect.ReadLog request, ActorRef<Event.LogRead> replyTo) {}
 
     private final WalEntryReader log;
 
@@ -43,17 +43,17 @@ public final class WalReader extends AbstractMatchingBehavior<WalReader.Read> {
 
     @Override
     public Behavior<Read> onMessage(Read read) {
-        read.replyTo().tell(read(read.wanted()));
+        read.replyTo().tell(read(read.request()));
         return this;
     }
 
-    private Event.LogRead read(Effect.ReadLog wanted) {
+    private Event.LogRead read(Effect.ReadLog request) {
         try {
-            var found = log.read(wanted.fromIndex(), wanted.toIndex(), wanted.maxBytes());
-            return new Event.LogRead(wanted.peer(), found.previous(), found.entries());
+            var result = log.read(request.fromIndex(), request.toIndex(), request.maxBytes());
+            return new Event.LogRead(request.peer(), result.previous(), result.entries());
         } catch (IOException | CorruptWalException e) {
-            getContext().getLog().warn("cannot read the log from entry {} on", wanted.fromIndex(), e);
-            return new Event.LogRead(wanted.peer(), EntryId.ZERO, List.of());
+            getContext().getLog().warn("cannot read the log from entry {} on", request.fromIndex(), e);
+            return new Event.LogRead(request.peer(), EntryId.ZERO, List.of());
         }
     }
 }

@@ -31,18 +31,18 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
     /**
      * Make this batch durable.
      *
-     * @param ticket echoed in {@link Persisted}
+     * @param batchId echoed in {@link Persisted}
      */
-    public record Append(WalBatch batch, long ticket) {}
+    public record Append(WalBatch batch, long batchId) {}
 
     /** Reports to the {@code RaftNode}, which owns the log. */
     public sealed interface Event {}
 
     /** The log as it was read from disk; sent once, as the first report. */
-    public record Recovered(HardState hardState, SnapshotMetadata mark, List<Entry> entries) implements Event {}
+    public record Recovered(HardState hardState, SnapshotMetadata snapshot, List<Entry> entries) implements Event {}
 
     /** The batch of that ticket is durable. */
-    public record Persisted(long ticket) implements Event {}
+    public record Persisted(long batchId) implements Event {}
 
     private final ActorRef<Event> owner;
 
@@ -82,7 +82,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
                 .forAnyState()
                 .onCommand(Append.class, append -> Effect()
                         .persist(append.batch())
-                        .thenRun(state -> owner.tell(new Persisted(append.ticket()))))
+                        .thenRun(state -> owner.tell(new Persisted(append.batchId()))))
                 .build();
     }
 
@@ -107,7 +107,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
     public static final class Replay {
         private List<Entry> entries = new ArrayList<>();
         private HardState hardState = HardState.ZERO;
-        private SnapshotMetadata mark = SnapshotMetadata.NONE;
+        private SnapshotMetadata snapshot = SnapshotMetadata.NONE;
         private boolean finished;
 
         Replay add(WalBatch batch) {
@@ -118,14 +118,14 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
                 entries.add(entry);
             }
             if (batch.hardState() != null) hardState = batch.hardState();
-            if (batch.mark() != null) mark = batch.mark();
+            if (batch.mark() != null) snapshot = batch.mark();
             return this;
         }
 
         Recovered finish() {
-            var behindMark = mark;
-            entries.removeIf(entry -> entry.index() <= behindMark.index());
-            var recovered = new Recovered(hardState, mark, entries);
+            var latestSnapshot = snapshot;
+            entries.removeIf(entry -> entry.index() <= latestSnapshot.index());
+            var recovered = new Recovered(hardState, snapshot, entries);
             entries = List.of();
             finished = true;
             return recovered;

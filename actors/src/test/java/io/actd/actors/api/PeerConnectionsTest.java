@@ -15,43 +15,43 @@ class PeerConnectionsTest {
     private final ManualClock clock = new ManualClock();
     private final PeerConnections connections = new PeerConnections(clock, Duration.ofSeconds(2));
 
-    private void heardAt(long... times) {
+    private void receiveAt(long... times) {
         for (long at : times) {
             clock.set(Duration.ofSeconds(at));
-            connections.heard(2);
+            connections.recordMessage(2);
         }
     }
 
     @Test
-    void connectedSince_isTheEndOfTheLastSilence() { // spec OP-55
-        heardAt(0, 2, 10, 12);
+    void messagesResumeAfterIdleTimeout_connectionTimeRestarts() { // spec OP-55
+        receiveAt(0, 2, 10, 12);
         assertTrue(connections.isConnected(2));
         assertEquals(2 * SECOND, connections.connectedNanos(2));
     }
 
     @Test
-    void whoSaidGoodbye_isGoneAtOnce_andBackWhenHeard() { // spec OP-62
-        heardAt(0, 1);
-        connections.left(2);
+    void peerAnnouncesShutdown_isDisconnectedUntilNextMessage() { // spec OP-62
+        receiveAt(0, 1);
+        connections.recordShutdown(2);
         assertFalse(connections.isConnected(2));
-        assertEquals(1, connections.breaks(2));
-        heardAt(2);
+        assertEquals(1, connections.disconnects(2));
+        receiveAt(2);
         assertTrue(connections.isConnected(2));
         assertEquals(0, connections.connectedNanos(2));
-        assertEquals(1, connections.breaks(2));
+        assertEquals(1, connections.disconnects(2));
     }
 
     @Test
-    void breaks_areCountedOnce_whileTheyLastAndAfterwards() { // spec operations.md §8.3
-        assertEquals(0, connections.breaks(2));
-        heardAt(0, 2);
-        assertEquals(0, connections.breaks(2));
+    void peerDisconnects_isCountedOnce() { // spec operations.md §8.3
+        assertEquals(0, connections.disconnects(2));
+        receiveAt(0, 2);
+        assertEquals(0, connections.disconnects(2));
         clock.set(Duration.ofSeconds(5));
         assertFalse(connections.isConnected(2));
-        assertEquals(1, connections.breaks(2));
-        heardAt(6, 7);
-        assertEquals(1, connections.breaks(2));
-        heardAt(20);
-        assertEquals(2, connections.breaks(2));
+        assertEquals(1, connections.disconnects(2));
+        receiveAt(6, 7);
+        assertEquals(1, connections.disconnects(2));
+        receiveAt(20);
+        assertEquals(2, connections.disconnects(2));
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The limit for waiting requests, and which commands may be proposed again. */
 class PendingResponsesTest {
-    private static final Outcome DONE = Outcome.refused(EtcdError.COMPACTED);
+    private static final Outcome DONE = Outcome.failure(EtcdError.COMPACTED);
 
     private final MemoryBudgets memory = MemoryBudgets.ofHeap(1 << 30).withLimit(Budget.PROPOSALS, 1000);
     private final PendingResponses pending = new PendingResponses(5, memory);
@@ -24,7 +24,7 @@ class PendingResponsesTest {
         var command =
                 Command.of(InternalRaftRequest.newBuilder().setID(requestId).build());
         assertTrue(pending.add(requestId, outcome -> {}, 0, 1, command));
-        pending.proposed(requestId, term);
+        pending.setProposalTerm(requestId, term);
         return command;
     }
 
@@ -33,7 +33,7 @@ class PendingResponsesTest {
     }
 
     @Test
-    void commandsTakeTooMuchMemory_nextIsNotAdmitted_untilOneIsAnswered() {
+    void memoryBudgetExhausted_rejectsUntilARequestCompletes() {
         assertTrue(add(1, 600));
         assertFalse(add(2, 600));
         assertTrue(add(3, 400));
@@ -44,48 +44,48 @@ class PendingResponsesTest {
     }
 
     @Test
-    void tooManyWait_nextIsNotAdmitted_andHoldsNothing() {
+    void requestLimitReached_rejectsWithoutReservingMemory() {
         for (int i = 1; i <= 5; i++) assertTrue(add(i, 1));
         assertFalse(add(6, 1));
         assertEquals(5, memory.of(Budget.PROPOSALS).heldBytes());
     }
 
     @Test
-    void whoeverGivesUp_holdsNothingMore() {
+    void requestsExpire_releaseTheirMemory() {
         add(1, 600);
         add(2, 300);
-        pending.uncertainUpTo(9);
+        pending.disableRetriesUpTo(9);
         assertEquals(2, pending.expire(1, sinceNanos -> EtcdError.TIMEOUT));
         assertEquals(0, memory.of(Budget.PROPOSALS).heldBytes());
     }
 
     @Test
-    void proposedInEarlierTerms_andNotApplied_isLost_once() {
+    void unappliedFromEarlierTerm_isReportedLostOnce() {
         var second = proposed(2, 6);
         var first = proposed(1, 5);
         proposed(3, 7);
         proposed(4, 0); // held here: no leader was asked
         proposed(5, 5);
         pending.complete(5, DONE);
-        assertEquals(List.of(first, second), pending.lostBefore(7));
-        assertEquals(List.of(), pending.lostBefore(7));
+        assertEquals(List.of(first, second), pending.takeLostBefore(7));
+        assertEquals(List.of(), pending.takeLostBefore(7));
     }
 
     @Test
-    void onlyMeantForOneTerm_isNeverProposedAgain() {
+    void termBoundCommand_isNeverRetried() {
         assertTrue(pending.add(1, outcome -> {}, 0, 1));
-        pending.proposed(1, 5);
-        assertEquals(List.of(), pending.lostBefore(9));
+        pending.setProposalTerm(1, 5);
+        assertEquals(List.of(), pending.takeLostBefore(9));
     }
 
     /** The received store may contain the effect of such a command. Proposed again, it would have that effect twice. */
     @Test
-    void proposedBeforeAStoreWasInstalled_isNeverProposedAgain() {
+    void proposedBeforeSnapshotInstall_isNeverRetried() {
         proposed(1, 5);
         proposed(2, 6);
         var later = proposed(3, 7);
-        pending.uncertainUpTo(6);
-        assertEquals(List.of(later), pending.lostBefore(9));
+        pending.disableRetriesUpTo(6);
+        assertEquals(List.of(later), pending.takeLostBefore(9));
         assertEquals(3, pending.size());
     }
 }

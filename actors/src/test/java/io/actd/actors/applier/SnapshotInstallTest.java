@@ -64,7 +64,7 @@ class SnapshotInstallTest {
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
     private final ActorTestKit kit = ActorTestKit.create();
-    private final TestProbe<Applier.Progress> owner = kit.createTestProbe();
+    private final TestProbe<Applier.Report> owner = kit.createTestProbe();
     private final TestProbe<WatchHub.Command> hub = kit.createTestProbe();
     private final TestProbe<Lessor.Command> lessor = kit.createTestProbe();
     private final StateMachine leader = state(new BufferedBackend(new MemoryBackend(), environment.failpoints()));
@@ -77,10 +77,10 @@ class SnapshotInstallTest {
     void start() {
         stores = new StoreDirectories(BackendFactory.NATIVE, environment, snap);
         state = state(new BufferedBackend(stores.open("db").engine(), environment.failpoints()));
-        var pace = new StoreFlusher.Pace(100, Duration.ofMillis(1));
-        var files = new StoreFlusher.Files(state, stores, "db");
-        var keeper = kit.spawn(
-                StoreFlusher.create(files, pace, Clock.system(), MemberMetrics.NONE), StoreFlusher.dispatcher());
+        var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
+        var files = new StoreFlusher.Storage(state, stores, "db");
+        var flusher = kit.spawn(
+                StoreFlusher.create(files, pacing, Clock.system(), MemberMetrics.NONE), StoreFlusher.dispatcher());
         applier = kit.spawn(Applier.create(new ApplierDependencies(
                 state,
                 new PendingResponses(100, environment.memory()),
@@ -88,7 +88,7 @@ class SnapshotInstallTest {
                 owner.ref(),
                 hub.ref(),
                 lessor.ref(),
-                keeper,
+                flusher,
                 environment,
                 MemberMetrics.NONE)));
     }
@@ -135,15 +135,15 @@ class SnapshotInstallTest {
     private ReceivedSnapshot received() {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();
-        try (var copy = SnapshotEncoder.of(leader, 9)) {
-            try (var builder = stores.build(9, copy.mark())) {
-                SnapshotEncoder.Slice slice;
+        try (var encoder = SnapshotEncoder.of(leader, 9)) {
+            try (var restorer = stores.build(9, encoder.mark())) {
+                SnapshotEncoder.Slice chunk;
                 do {
-                    slice = copy.next();
-                    builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
-                } while (!slice.last());
+                    chunk = encoder.next();
+                    restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+                } while (!chunk.last());
             }
-            var store = stores.open(StoreDirectories.nameOf(copy.mark().index()));
+            var store = stores.open(StoreDirectories.nameOf(encoder.mark().index()));
             return new ReceivedSnapshot(
                     store.name(), state.load(new BufferedBackend(store.engine(), environment.failpoints())));
         }
@@ -154,7 +154,7 @@ class SnapshotInstallTest {
                 .setKey(ByteString.copyFromUtf8("k"))
                 .setRangeEnd(ByteString.copyFromUtf8("l"))
                 .build();
-        var ok = assertInstanceOf(Outcome.Ok.class, state.range(all));
+        var ok = assertInstanceOf(Outcome.Success.class, state.range(all));
         return assertInstanceOf(RangeResponse.class, ok.response());
     }
 
@@ -166,7 +166,7 @@ class SnapshotInstallTest {
     }
 
     @Test
-    void installed_everybodyIsTold_andTheOldStoreGoes() {
+    void snapshotInstalled_notifiesActorsAndDeletesOldStore() {
         write(100);
         applyTo(20);
         var done = new CompletableFuture<Void>();
@@ -177,8 +177,8 @@ class SnapshotInstallTest {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
-                done.completeExceptionally(new AssertionError(refusal));
+            public void reject(EtcdError error) {
+                done.completeExceptionally(new AssertionError(error));
             }
         })));
         applier.tell(new Applier.Install(received()));
@@ -203,21 +203,21 @@ class SnapshotInstallTest {
     }
 
     @Test
-    void readerWithAnOpenCursor_holdsTheOldStore_untilItLeaves() {
+    void cursorOpenDuringInstall_keepsOldStoreUntilClosed() {
         write(100);
         applyTo(20);
         try (var view = state.flushed();
-                var rows = view.scan(Bucket.KEY, new byte[0], null)) {
+                var records = view.scan(Bucket.KEY, new byte[0], null)) {
             applier.tell(new Applier.Install(received()));
             awaitApplied(100);
             assertEquals(30, range().getCount());
-            while (rows.next()) assertNotNull(rows.value());
+            while (records.next()) assertNotNull(records.value());
         }
         awaitDirectories(StoreDirectories.nameOf(100));
     }
 
     @Test
-    void readersOnManyThreads_neverNotice() throws Exception {
+    void concurrentReadersDuringInstall_neverFail() throws Exception {
         write(40);
         applyTo(40);
         var stop = new AtomicBoolean();
@@ -229,7 +229,7 @@ class SnapshotInstallTest {
                 reading.countDown();
                 while (!stop.get()) {
                     assertEquals(30, range().getCount());
-                    assertInstanceOf(Outcome.Ok.class, hashKv(state));
+                    assertInstanceOf(Outcome.Success.class, hashKv(state));
                 }
             }));
         }
@@ -246,15 +246,15 @@ class SnapshotInstallTest {
     }
 
     @Test
-    void whoKeepsTheOldStore_isRefused_notCrashed() throws IOException {
+    void readFromReplacedStore_throwsBackendClosed() throws IOException {
         write(60);
         applyTo(20);
         MvccStore old = state.store();
         applier.tell(new Applier.Install(received()));
         awaitApplied(60);
         awaitDirectories(StoreDirectories.nameOf(60));
-        var refused =
+        var thrown =
                 assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
-        assertTrue(String.valueOf(refused.getMessage()).contains("closed"));
+        assertTrue(String.valueOf(thrown.getMessage()).contains("closed"));
     }
 }

@@ -244,7 +244,7 @@ class ClusterSnapshotTest {
                     .build())));
             var joined = cluster.join(4);
             TestCluster.await(
-                    "promoted", () -> answered(leader.change(new MemberChange.Promote(4))) instanceof Outcome.Ok);
+                    "promoted", () -> answered(leader.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
             assertTrue(chunks.get() > 0);
             ok(joined.put("k", "by the new one"));
             cluster.assertAllEqual();

@@ -138,7 +138,7 @@ class CorruptStoreTest {
             followers.forEach(TestMember::start);
             var leader = cluster.leader();
             TestCluster.await("alarm", () -> leader.api().state().alarms().any(AlarmType.CORRUPT));
-            assertEquals(Outcome.refused(EtcdError.CORRUPT), answered(leader.put("k", "v2")));
+            assertEquals(Outcome.failure(EtcdError.CORRUPT), answered(leader.put("k", "v2")));
         }
     }
 

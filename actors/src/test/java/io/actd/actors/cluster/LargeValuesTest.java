@@ -33,7 +33,8 @@ class LargeValuesTest {
             var told = new AtomicInteger();
             cluster.network.drop(message -> {
                 if (message instanceof PeerMessage.Refused) told.incrementAndGet();
-                return message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.AppendEntriesReply;
+                return message instanceof PeerMessage.Raft raft
+                        && raft.message() instanceof Message.AppendEntriesResponse;
             });
             var large = "v".repeat(1 << 20);
             var answers = new ArrayList<CompletableFuture<Outcome>>();
@@ -41,10 +42,11 @@ class LargeValuesTest {
             TestCluster.await("told", () -> told.get() > 0);
             cluster.network.heal();
             var outcomes = answers.stream().map(TestMember::answered).toList();
-            assertTrue(outcomes.stream().anyMatch(Outcome.Ok.class::isInstance));
-            var refused = Outcome.refused(EtcdError.TOO_MANY_REQUESTS);
+            assertTrue(outcomes.stream().anyMatch(Outcome.Success.class::isInstance));
+            var refused = Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
             assertTrue(
-                    outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Ok || outcome.equals(refused)),
+                    outcomes.stream()
+                            .allMatch(outcome -> outcome instanceof Outcome.Success || outcome.equals(refused)),
                     outcomes::toString);
         }
     }

@@ -53,7 +53,8 @@ class MembershipChangeTest {
                     "caught up",
                     () -> joined.isReady() && joined.localValueOf("k").equals("v"));
             TestCluster.await(
-                    "promoted", () -> answered(follower.change(new MemberChange.Promote(4))) instanceof Outcome.Ok);
+                    "promoted",
+                    () -> answered(follower.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
             refused(EtcdError.MEMBER_NOT_LEARNER, follower.change(new MemberChange.Promote(4)));
             // Only the leader decides, so only the leader counts promotions (spec operations.md §8.1).
             var work = cluster.leader().work;

@@ -227,12 +227,12 @@ final class TestMember {
         return ask(reply -> api().linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                reply.done(range(key));
+                reply.complete(range(key));
             }
 
             @Override
-            public void refused(EtcdError refusal) {
-                reply.done(Outcome.refused(refusal));
+            public void reject(EtcdError refusal) {
+                reply.complete(Outcome.failure(refusal));
             }
         }));
     }
@@ -243,7 +243,7 @@ final class TestMember {
 
     /** The value in the present store of this member. */
     String localValueOf(String key) {
-        return value((RangeResponse) ((Outcome.Ok) range(key)).response());
+        return value((RangeResponse) ((Outcome.Success) range(key)).response());
     }
 
     private Outcome range(String key) {
@@ -352,7 +352,7 @@ final class TestMember {
     }
 
     HashKVResponse hash() {
-        return (HashKVResponse) ((Outcome.Ok) api().state().hashKv(HashKVRequest.getDefaultInstance())).response();
+        return (HashKVResponse) ((Outcome.Success) api().state().hashKv(HashKVRequest.getDefaultInstance())).response();
     }
 
     /** Waits until the log in memory is as short as it can be. */
@@ -379,17 +379,17 @@ final class TestMember {
 
     static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
         Outcome outcome = answered(answer);
-        return type.cast(
-                assertInstanceOf(Outcome.Ok.class, outcome, outcome::toString).response());
+        return type.cast(assertInstanceOf(Outcome.Success.class, outcome, outcome::toString)
+                .response());
     }
 
     static void ok(CompletableFuture<Outcome> answer) {
         Outcome outcome = answered(answer);
-        assertInstanceOf(Outcome.Ok.class, outcome, outcome::toString);
+        assertInstanceOf(Outcome.Success.class, outcome, outcome::toString);
     }
 
     static void refused(EtcdError refusal, CompletableFuture<Outcome> answer) {
-        assertEquals(Outcome.refused(refusal), answered(answer));
+        assertEquals(Outcome.failure(refusal), answered(answer));
     }
 
     @Override

@@ -47,7 +47,7 @@ final class LessorFixture implements AutoCloseable {
     LessorFixture(SingleMemberLog member) {
         this.member = member;
         var behavior = Lessor.create(member, member, SETTINGS, clock, MemberMetrics.NONE);
-        lessor = kit.spawn(Supervision.restarted(behavior, new Failpoints()));
+        lessor = kit.spawn(Supervision.restartOnFailure(behavior, new Failpoints()));
         member.onChanges(changes -> lessor.tell(new Lessor.Changed(changes)));
         settle();
     }
@@ -105,7 +105,8 @@ final class LessorFixture implements AutoCloseable {
     long grant(long leaseId, long ttlSeconds) {
         var grant = LeaseGrantRequest.newBuilder().setID(leaseId).setTTL(ttlSeconds);
         assertInstanceOf(
-                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setLeaseGrant(grant)));
+                Outcome.Success.class,
+                member.run(InternalRaftRequest.newBuilder().setLeaseGrant(grant)));
         settle();
         return leaseId;
     }
@@ -113,14 +114,16 @@ final class LessorFixture implements AutoCloseable {
     void revoke(long leaseId) {
         var revoke = LeaseRevokeRequest.newBuilder().setID(leaseId);
         assertInstanceOf(
-                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setLeaseRevoke(revoke)));
+                Outcome.Success.class,
+                member.run(InternalRaftRequest.newBuilder().setLeaseRevoke(revoke)));
         settle();
     }
 
     void put(String key, long leaseId) {
         var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(leaseId);
         assertInstanceOf(
-                Outcome.Ok.class, member.run(InternalRaftRequest.newBuilder().setPut(put)));
+                Outcome.Success.class,
+                member.run(InternalRaftRequest.newBuilder().setPut(put)));
     }
 
     boolean exists(long leaseId) {
@@ -162,11 +165,12 @@ final class LessorFixture implements AutoCloseable {
     }
 
     static <T> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
-        return type.cast(assertInstanceOf(Outcome.Ok.class, outcome(answer)).response());
+        return type.cast(
+                assertInstanceOf(Outcome.Success.class, outcome(answer)).response());
     }
 
     static void assertRefused(EtcdError refusal, CompletableFuture<Outcome> answer) {
-        assertEquals(Outcome.refused(refusal), outcome(answer));
+        assertEquals(Outcome.failure(refusal), outcome(answer));
     }
 
     @Override

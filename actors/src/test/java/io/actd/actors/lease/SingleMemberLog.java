@@ -220,20 +220,20 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     @Override
     public synchronized void propose(Command command, ResponseCallback reply) {
         proposed.add(command.request());
-        if (proposalRefusal != null) reply.done(Outcome.refused(proposalRefusal));
-        else if (holdProposals) heldProposals.add(() -> reply.done(apply(command)));
-        else reply.done(apply(command));
+        if (proposalRefusal != null) reply.complete(Outcome.failure(proposalRefusal));
+        else if (holdProposals) heldProposals.add(() -> reply.complete(apply(command)));
+        else reply.complete(apply(command));
     }
 
     @Override
     public synchronized void proposeInTerm(long term, Command command, ResponseCallback reply) {
         if (status.isLeader() && status.term() == term) propose(command, reply);
-        else reply.done(Outcome.refused(EtcdError.LEADER_CHANGED));
+        else reply.complete(Outcome.failure(EtcdError.LEADER_CHANGED));
     }
 
     @Override
     public synchronized void linearizableRead(ReadTask task) {
-        if (readRefusal != null) task.refused(readRefusal);
+        if (readRefusal != null) task.reject(readRefusal);
         else if (holdReads) heldReads.add(task);
         else task.run();
     }

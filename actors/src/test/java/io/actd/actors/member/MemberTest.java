@@ -155,7 +155,7 @@ class MemberTest {
     }
 
     private static void ok(CompletableFuture<Outcome> answer) throws Exception {
-        assertInstanceOf(Outcome.Ok.class, answer.get(20, TimeUnit.SECONDS));
+        assertInstanceOf(Outcome.Success.class, answer.get(20, TimeUnit.SECONDS));
     }
 
     private static void awaitAlarm(MemberApi api) throws InterruptedException {
@@ -178,11 +178,11 @@ class MemberTest {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
-                answered.complete(Outcome.refused(refusal));
+            public void reject(EtcdError refusal) {
+                answered.complete(Outcome.failure(refusal));
             }
         });
-        var ok = assertInstanceOf(Outcome.Ok.class, answered.get(10, TimeUnit.SECONDS));
+        var ok = assertInstanceOf(Outcome.Success.class, answered.get(10, TimeUnit.SECONDS));
         return (RangeResponse) ok.response();
     }
 
@@ -190,7 +190,7 @@ class MemberTest {
     void putThenStopAndStart_valueRevisionAndTermAreThere() throws Exception {
         var first = start(StorageSettings.DEFAULT);
         var ok = assertInstanceOf(
-                Outcome.Ok.class, put(first.api(), "foo", "bar").get(10, TimeUnit.SECONDS));
+                Outcome.Success.class, put(first.api(), "foo", "bar").get(10, TimeUnit.SECONDS));
         assertEquals(2, ((PutResponse) ok.response()).getHeader().getRevision()); // spec R-1
         assertEquals("bar", get(first.api(), "foo").getKvs(0).getValue().toStringUtf8());
         long term = first.api().status().term();
@@ -243,7 +243,7 @@ class MemberTest {
         var first = start(storage);
         var answers = new ArrayList<CompletableFuture<Outcome>>();
         for (int i = 0; i < 5000; i++) answers.add(put(first.api(), "k" + i % 100, "v" + i));
-        for (var answer : answers) assertInstanceOf(Outcome.Ok.class, answer.get(20, TimeUnit.SECONDS));
+        for (var answer : answers) assertInstanceOf(Outcome.Success.class, answer.get(20, TimeUnit.SECONDS));
         long revision = first.api().state().store().revision();
         first.system().terminate();
         first.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -262,8 +262,8 @@ class MemberTest {
             throw new java.io.UncheckedIOException(new java.io.IOException("injected"));
         });
         var refused = assertInstanceOf(
-                Outcome.Refused.class, put(running.api(), "foo", "bar").get(20, TimeUnit.SECONDS));
-        assertEquals(EtcdError.STOPPED, refused.refusal());
+                Outcome.Failure.class, put(running.api(), "foo", "bar").get(20, TimeUnit.SECONDS));
+        assertEquals(EtcdError.STOPPED, refused.error());
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
     }
 
@@ -282,7 +282,7 @@ class MemberTest {
         small.limitTo(1 << 20);
         awaitAlarm(api);
         assertEquals(
-                Outcome.refused(EtcdError.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
+                Outcome.failure(EtcdError.NO_SPACE), put(api, "foo", "more").get(20, TimeUnit.SECONDS));
         assertEquals("bar", get(api, "foo").getKvs(0).getValue().toStringUtf8());
         ok(delete(api, "foo"));
         ok(disarm(api));

@@ -34,7 +34,7 @@ class ReconfigurationChecksTest {
 
     private void connectedForLong(long... peers) {
         for (int i = 0; i <= 5; i++) {
-            for (long peer : peers) connections.heard(peer);
+            for (long peer : peers) connections.recordMessage(peer);
             clock.pass(Duration.ofSeconds(1));
         }
     }
@@ -69,7 +69,7 @@ class ReconfigurationChecksTest {
     void anyIsAdded_onlyIfAllOfThreeAreConnectedForLong() {
         voters(3, 3);
         connectedForLong(2);
-        connections.heard(3);
+        connections.recordMessage(3);
         assertEquals(EtcdError.UNHEALTHY, add(false));
         assertEquals(EtcdError.UNHEALTHY, add(true));
         connectedForLong(2, 3);
@@ -81,8 +81,8 @@ class ReconfigurationChecksTest {
         voters(3, 3);
         connectedForLong(2, 3);
         clock.pass(Duration.ofSeconds(3));
-        connections.heard(2);
-        connections.heard(3);
+        connections.recordMessage(2);
+        connections.recordMessage(3);
         assertEquals(EtcdError.UNHEALTHY, add(true));
     }
 
@@ -120,8 +120,8 @@ class ReconfigurationChecksTest {
     @Test
     void longestConnected_isTheHeir() { // spec OP-62
         connectedForLong(2);
-        connections.heard(2);
-        connections.heard(3);
+        connections.recordMessage(2);
+        connections.recordMessage(3);
         assertEquals(2, connections.longestConnected(java.util.Set.of(2L, 3L)).getAsLong());
         clock.pass(Duration.ofSeconds(3));
         assertEquals(

@@ -35,21 +35,21 @@ final class SampleMessages {
         return Stream.of(
                 new Message.RequestVote(1, 2, 7, new EntryId(6, 80), true, false),
                 new Message.RequestVote(1, 2, 7, new EntryId(0, 0), false, true),
-                new Message.RequestVoteReply(1, 2, 7, false, true),
-                new Message.RequestVoteReply(1, 2, 7, true, false),
+                new Message.RequestVoteResponse(1, 2, 7, false, true),
+                new Message.RequestVoteResponse(1, 2, 7, true, false),
                 append(80, "put a", "", "put b"),
                 append(80),
-                new Message.AppendEntriesReply(1, 2, 7, 83, false, EntryId.ZERO),
-                new Message.AppendEntriesReply(1, 2, 7, 80, true, new EntryId(5, 77)),
+                new Message.AppendEntriesResponse(1, 2, 7, 83, false, EntryId.ZERO),
+                new Message.AppendEntriesResponse(1, 2, 7, 80, true, new EntryId(5, 77)),
                 new Message.Heartbeat(1, 2, 7, 80, 12),
-                new Message.HeartbeatReply(1, 2, 7, 12),
+                new Message.HeartbeatResponse(1, 2, 7, 12),
                 new Message.InstallSnapshot(1, 2, 7, MARK),
                 new Message.TimeoutNow(1, 2, 7),
                 new Message.ForwardedProposal(
                         1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a"), Payload.EMPTY, payload("put b"))),
                 new Message.ForwardedProposal(1, 2, 7, Entry.Type.CONF_CHANGE, List.of(payload("add"))),
                 new Message.ReadIndexRequest(1, 2, 7, 99),
-                new Message.ReadIndexReply(1, 2, 7, 99, 80));
+                new Message.ReadIndexResponse(1, 2, 7, 99, 80));
     }
 
     private static Stream<PeerMessage> others() {

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 
 /** A leader of term 5 with the peers 2 and 3. §5.3 only requires that followers finally learn the commit index. */
 class CommitNotifierTest {
-    private static final Duration LITTLE = CommitNotifier.PATIENCE.dividedBy(2);
+    private static final Duration HALF_DELAY = CommitNotifier.DELAY.dividedBy(2);
 
     private final ManualClock clock = ManualClock.nearOverflow();
     private final List<String> sent = new ArrayList<>();
-    private final CommitNotifier news = new CommitNotifier(clock, message -> sent.add(text(message)), this::due);
+    private final CommitNotifier notifier = new CommitNotifier(clock, message -> sent.add(text(message)), this::due);
     private int timesDue;
 
     private void due() {
         timesDue++;
-        news.sendDue();
+        notifier.sendDue();
     }
 
     private static String text(Message message) {
@@ -32,18 +32,18 @@ class CommitNotifierTest {
                 + switch (message) {
                     case Message.AppendEntries append ->
                         " append " + append.entries().size() + " commit " + append.leaderCommit();
-                    case Message.ReadIndexReply reply -> " read at " + reply.readIndex();
+                    case Message.ReadIndexResponse response -> " read at " + response.readIndex();
                     default -> " other";
                 };
     }
 
     private void committed(long peer, long index) {
-        news.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index), List.of(), index));
+        notifier.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index), List.of(), index));
     }
 
     private void append(long peer, long index, long commitIndex) {
         var entry = new Entry(5, index, Entry.Type.NORMAL, Payload.EMPTY);
-        news.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index - 1), List.of(entry), commitIndex));
+        notifier.send(new Message.AppendEntries(1, peer, 5, new EntryId(5, index - 1), List.of(entry), commitIndex));
     }
 
     private void pass(Duration time) {
@@ -52,48 +52,48 @@ class CommitNotifierTest {
     }
 
     @Test
-    void newsThatNothingOvertakes_leavesWhenItsTimeIsOver() {
+    void emptyAppend_isSentAfterDelay() {
         committed(2, 7);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         assertEquals(List.of(), sent);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         assertEquals(List.of("2 append 0 commit 7"), sent);
-        pass(CommitNotifier.PATIENCE);
+        pass(CommitNotifier.DELAY);
         assertEquals(1, timesDue);
     }
 
     @Test
-    void entries_makeTheNewsOfTheirPeerWorthless() {
+    void appendWithEntries_supersedesDelayedAppendToSamePeer() {
         committed(2, 7);
         committed(3, 7);
         append(2, 8, 7);
-        pass(CommitNotifier.PATIENCE);
+        pass(CommitNotifier.DELAY);
         assertEquals(List.of("2 append 1 commit 7", "3 append 0 commit 7"), sent);
     }
 
     @Test
-    void laterNews_takesThePlaceOfEarlier_andWaitsNoLonger() {
+    void secondEmptyAppend_replacesFirstAndKeepsItsDeadline() {
         committed(2, 7);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         committed(2, 8);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         assertEquals(List.of("2 append 0 commit 8"), sent);
     }
 
     @Test
-    void newsKeptLater_isSentLater() {
+    void appendsToDifferentPeers_haveSeparateDeadlines() {
         committed(2, 7);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         committed(3, 7);
-        pass(LITTLE);
+        pass(HALF_DELAY);
         assertEquals(List.of("2 append 0 commit 7"), sent);
-        pass(CommitNotifier.PATIENCE);
+        pass(CommitNotifier.DELAY);
         assertEquals(List.of("2 append 0 commit 7", "3 append 0 commit 7"), sent);
     }
 
     @Test
-    void whoPassedOnAProposal_isToldAtOnce() {
-        news.passedOn(2, 8);
+    void peerForwardedProposal_isNotifiedImmediately() {
+        notifier.onProposalForwarded(2, 8);
         committed(2, 7);
         committed(2, 8);
         committed(2, 9);
@@ -101,27 +101,27 @@ class CommitNotifierTest {
     }
 
     @Test
-    void whoAskedForARead_isToldBeforeItIsAnswered() { // thesis §6.4: it runs once that index is applied there
+    void peerRequestedReadIndex_isNotifiedBeforeResponse() { // thesis §6.4: it runs once that index is applied there
         committed(2, 7);
-        news.send(new Message.ReadIndexReply(1, 2, 5, 4, 7));
+        notifier.send(new Message.ReadIndexResponse(1, 2, 5, 4, 7));
         assertEquals(List.of("2 append 0 commit 7", "2 read at 7"), sent);
     }
 
     @Test
-    void allThatIsKept_canBeSentAtOnce() {
+    void flush_sendsAllDelayedAppends() {
         committed(2, 7);
         committed(3, 7);
-        news.sendKept();
+        notifier.flush();
         assertEquals(Set.of("2 append 0 commit 7", "3 append 0 commit 7"), Set.copyOf(sent));
-        pass(CommitNotifier.PATIENCE);
+        pass(CommitNotifier.DELAY);
         assertEquals(2, sent.size());
     }
 
     @Test
-    void whoLeadsNoLonger_hasNoNews() {
+    void leadershipLost_dropsDelayedAppends() {
         committed(2, 7);
-        news.stop();
-        pass(CommitNotifier.PATIENCE);
+        notifier.stop();
+        pass(CommitNotifier.DELAY);
         assertEquals(List.of(), sent);
     }
 }

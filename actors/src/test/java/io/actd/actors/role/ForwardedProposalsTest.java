@@ -27,7 +27,7 @@ class ForwardedProposalsTest {
 
     private final PendingResponses pending = new PendingResponses(100, MemoryBudgets.ofHeap(1 << 30));
     private final List<Repeated> repeated = new ArrayList<>();
-    private final ForwardedProposals passedOn = new ForwardedProposals(2, pending, repeated::add);
+    private final ForwardedProposals forwarded = new ForwardedProposals(2, pending, repeated::add);
 
     private ForwardedProposal send(long atMillis, long... requestIds) {
         List<Payload> commands = Arrays.stream(requestIds)
@@ -36,57 +36,57 @@ class ForwardedProposalsTest {
                             .setHeader(RequestHeader.newBuilder().setID(id))
                             .build());
                     pending.add(id, outcome -> {}, 0, 1, command);
-                    pending.proposed(id, 5);
+                    pending.setProposalTerm(id, 5);
                     return command;
                 })
                 .toList();
         var proposal = new ForwardedProposal(2, 1, 5, Entry.Type.NORMAL, commands);
-        passedOn.sent(proposal, atMillis * MILLI);
+        forwarded.onSent(proposal, atMillis * MILLI);
         return proposal;
     }
 
     private void done(long requestId) {
-        pending.complete(requestId, Outcome.refused(EtcdError.STOPPED));
+        pending.complete(requestId, Outcome.failure(EtcdError.STOPPED));
     }
 
-    private List<ForwardedProposal> saysAgainAt(long millis) {
+    private List<ForwardedProposal> resentAt(long millis) {
         repeated.clear();
-        passedOn.tick(FOLLOWING, millis * MILLI);
+        forwarded.tick(FOLLOWING, millis * MILLI);
         return repeated.stream().map(Repeated::proposal).toList();
     }
 
     @Test
-    void laterOneIsDone_theEarlierWasLost() {
+    void laterBatchCompletes_earlierBatchIsResent() {
         var lost = send(5000, 10, 11);
         var later = send(5001, 12);
-        assertEquals(List.of(), saysAgainAt(5100));
+        assertEquals(List.of(), resentAt(5100));
         done(12);
-        assertEquals(List.of(lost), saysAgainAt(5200));
-        assertEquals(List.of(), saysAgainAt(5300));
-        assertEquals(List.of(), passedOn.takeBack(lost)); // the leader may have it by now
-        assertEquals(List.of(), passedOn.takeBack(later));
+        assertEquals(List.of(lost), resentAt(5200));
+        assertEquals(List.of(), resentAt(5300));
+        assertEquals(List.of(), forwarded.reclaim(lost)); // the leader may have it by now
+        assertEquals(List.of(), forwarded.reclaim(later));
     }
 
     @Test
-    void noneIsDoneForASecond_allAreSaidAgain_asTheyWere() {
+    void noCompletionForOneSecond_batchesAreResentUnchanged() {
         var one = send(5000, 10, 11);
         var two = send(5500, 12);
-        assertEquals(List.of(), saysAgainAt(5900));
-        assertEquals(List.of(one), saysAgainAt(6000));
-        assertEquals(List.of(two), saysAgainAt(6500));
-        assertEquals(List.of(one), saysAgainAt(7000));
+        assertEquals(List.of(), resentAt(5900));
+        assertEquals(List.of(one), resentAt(6000));
+        assertEquals(List.of(two), resentAt(6500));
+        assertEquals(List.of(one), resentAt(7000));
     }
 
     @Test
-    void partIsDone_theLeaderHasIt() {
+    void batchPartlyCompleted_isNotResent() {
         send(5000, 10, 11);
         done(11);
-        assertEquals(List.of(), saysAgainAt(9000));
+        assertEquals(List.of(), resentAt(9000));
     }
 
     @Test
-    void batchThatNeverLeft_isTakenBack() {
+    void unsentBatch_isReclaimed() {
         var unsent = send(5000, 10, 11);
-        assertEquals(unsent.payloads(), passedOn.takeBack(unsent));
+        assertEquals(unsent.payloads(), forwarded.reclaim(unsent));
     }
 }

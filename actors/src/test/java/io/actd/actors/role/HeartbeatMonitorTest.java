@@ -35,38 +35,38 @@ class HeartbeatMonitorTest {
 
     private void sentTo(long peer, long at) {
         clock.set(Duration.ofMillis(at));
-        heartbeats.sent(new Message.Heartbeat(1, peer, 5, 0, 0));
+        heartbeats.onSent(new Message.Heartbeat(1, peer, 5, 0, 0));
     }
 
-    private void answeredBy(long peer, long at) {
+    private void responseFrom(long peer, long at) {
         clock.set(Duration.ofMillis(at));
-        heartbeats.answered(new Message.HeartbeatReply(peer, 1, 5, 0));
+        heartbeats.onResponse(new Message.HeartbeatResponse(peer, 1, 5, 0));
     }
 
     @Test
-    void answer_givesTheRoundTripOfItsPeer() {
+    void response_recordsRoundTripOfItsPeer() {
         sentTo(2, 0);
         sentTo(3, 0);
-        answeredBy(3, 4);
-        answeredBy(2, 7);
+        responseFrom(3, 4);
+        responseFrom(2, 7);
         assertEquals(List.of("3 in 4", "2 in 7"), reported);
     }
 
     @Test
-    void answerSlowerThanTheNextHeartbeat_isTimedInFull() {
+    void responseAfterNextHeartbeat_isTimedFromFirst() {
         sentTo(2, 0);
         sentTo(2, 100);
-        answeredBy(2, 150);
-        answeredBy(2, 250); // answers the second heartbeat, which was not timed
+        responseFrom(2, 150);
+        responseFrom(2, 250); // answers the second heartbeat, which was not timed
         sentTo(2, 300);
-        answeredBy(2, 301);
+        responseFrom(2, 301);
         assertEquals(List.of("2 in 150", "2 in 1"), reported);
     }
 
     @Test
-    void lostHeartbeat_isNotASlowOne() {
+    void lostHeartbeat_isNotCountedAsSlow() {
         for (int at = 0; at <= 1100; at += 100) sentTo(2, at);
-        answeredBy(2, 1105);
+        responseFrom(2, 1105);
         assertEquals(List.of("2 in 5"), reported);
     }
 
@@ -79,7 +79,7 @@ class HeartbeatMonitorTest {
     }
 
     @Test
-    void whoLeadsNoLonger_owesNothing() {
+    void leadershipLost_nextHeartbeatIsNotLate() {
         sentTo(2, 0);
         heartbeats.stop();
         sentTo(2, 5000);

@@ -22,51 +22,51 @@ class InitialTickAdvanceTest {
     private static final RaftStatus FOLLOWING_2 = new RaftStatus(RoleName.FOLLOWER, 2, 5, 0);
 
     private final PeerConnections connections = new PeerConnections(Clock.system(), Duration.ofHours(1));
-    private final InitialTickAdvance headStart = headStart(8);
+    private final InitialTickAdvance tickAdvance = tickAdvance(8);
 
-    private InitialTickAdvance headStart(int advance) {
+    private InitialTickAdvance tickAdvance(int advance) {
         return new InitialTickAdvance(
                 connections, LoggerFactory.getLogger(InitialTickAdvanceTest.class), 1, advance, 50);
     }
 
-    private void hear(long... peers) {
-        for (long peer : peers) connections.heard(peer);
+    private void connect(long... peers) {
+        for (long peer : peers) connections.recordMessage(peer);
     }
 
     @Test
-    void twoPeersAndNoLeader_spareMostOfTheTimeout_once() {
-        assertEquals(0, headStart.ticks(NO_LEADER, THREE));
-        hear(2);
-        assertEquals(0, headStart.ticks(NO_LEADER, THREE));
-        hear(3);
-        assertEquals(8, headStart.ticks(NO_LEADER, THREE));
-        assertEquals(0, headStart.ticks(NO_LEADER, THREE));
+    void twoPeersAndNoLeader_skipsTicksOnce() {
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
+        connect(2);
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
+        connect(3);
+        assertEquals(8, tickAdvance.ticksToSkip(NO_LEADER, THREE));
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
     }
 
     @Test
-    void leaderIsThere_nothingIsSpared_thenOrLater() {
-        hear(2, 3);
-        assertEquals(0, headStart.ticks(FOLLOWING_2, THREE));
-        assertEquals(0, headStart.ticks(NO_LEADER, THREE));
+    void leaderKnown_neverSkipsTicks() {
+        connect(2, 3);
+        assertEquals(0, tickAdvance.ticksToSkip(FOLLOWING_2, THREE));
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
     }
 
     @Test
-    void peersComeTooLate_nothingIsSpared() {
-        for (int i = 0; i < 50; i++) assertEquals(0, headStart.ticks(NO_LEADER, THREE));
-        hear(2, 3);
-        assertEquals(0, headStart.ticks(NO_LEADER, THREE));
+    void peersConnectAfterWindow_skipsNoTicks() {
+        for (int i = 0; i < 50; i++) assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
+        connect(2, 3);
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, THREE));
     }
 
     @Test
-    void peersThatHaveNoVote_doNotCount() {
-        hear(2, 9);
-        assertEquals(0, headStart.ticks(NO_LEADER, Membership.of(Set.of(1L, 2L, 3L), Set.of(9L))));
+    void connectedLearner_doesNotCount() {
+        connect(2, 9);
+        assertEquals(0, tickAdvance.ticksToSkip(NO_LEADER, Membership.of(Set.of(1L, 2L, 3L), Set.of(9L))));
     }
 
     @Test
-    void switchedOff_nothingIsSpared() {
-        var off = headStart(0);
-        hear(2, 3);
-        assertEquals(0, off.ticks(NO_LEADER, THREE));
+    void disabled_skipsNoTicks() {
+        var off = tickAdvance(0);
+        connect(2, 3);
+        assertEquals(0, off.ticksToSkip(NO_LEADER, THREE));
     }
 }

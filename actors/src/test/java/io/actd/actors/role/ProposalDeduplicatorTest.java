@@ -13,42 +13,43 @@ import org.junit.jupiter.api.Test;
 
 /** Each batch reaches the log once, no matter how often and in which order its attempts arrive. */
 class ProposalDeduplicatorTest {
-    private static final boolean AGAIN = true;
+    private static final boolean RESENT = true;
 
-    private final ProposalDeduplicator taken = new ProposalDeduplicator();
+    private final ProposalDeduplicator deduplicator = new ProposalDeduplicator();
 
-    private boolean takes(long from, long term, long requestId, boolean again) {
+    private boolean accepts(long from, long term, long requestId, boolean resent) {
         var request = InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(requestId))
                 .build();
-        return taken.takes(
-                new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(Command.of(request))), again);
+        return deduplicator.accept(
+                new ForwardedProposal(from, 1, term, Entry.Type.NORMAL, List.of(Command.of(request))), resent);
     }
 
     @Test
-    void attemptsInAnyOrder_oneIsTaken() {
-        assertTrue(takes(2, 5, 10, !AGAIN));
-        assertFalse(takes(2, 5, 10, AGAIN));
-        assertTrue(takes(2, 5, 11, AGAIN)); // the first attempt was lost, or is late
-        assertFalse(takes(2, 5, 11, AGAIN));
-        assertFalse(takes(2, 5, 11, !AGAIN));
-        assertTrue(takes(3, 5, 10, AGAIN)); // a batch of another member
+    void attemptsInAnyOrder_exactlyOneIsAccepted() {
+        assertTrue(accepts(2, 5, 10, !RESENT));
+        assertFalse(accepts(2, 5, 10, RESENT));
+        assertTrue(accepts(2, 5, 11, RESENT)); // the first attempt was lost, or is late
+        assertFalse(accepts(2, 5, 11, RESENT));
+        assertFalse(accepts(2, 5, 11, !RESENT));
+        assertTrue(accepts(3, 5, 10, RESENT)); // a batch of another member
     }
 
     @Test
-    void laterTerm_beginsAnew_andNothingOfAnEarlierOneIsTaken() {
-        assertTrue(takes(2, 5, 10, !AGAIN));
-        assertTrue(takes(2, 6, 10, !AGAIN)); // proposed again, for it is in no log of term 6
-        assertFalse(takes(2, 6, 10, AGAIN));
-        assertFalse(takes(2, 5, 11, AGAIN));
+    void newTerm_resetsHistoryAndRejectsOlderTerms() {
+        assertTrue(accepts(2, 5, 10, !RESENT));
+        assertTrue(accepts(2, 6, 10, !RESENT)); // proposed again, for it is in no log of term 6
+        assertFalse(accepts(2, 6, 10, RESENT));
+        assertFalse(accepts(2, 5, 11, RESENT));
     }
 
     @Test
-    void whatMayHaveBeenForgotten_isNotTakenAgain_butTakenTheFirstTime() {
-        for (long id = 1; id <= ProposalDeduplicator.REMEMBERED + 10; id++) assertTrue(takes(2, 5, id, !AGAIN));
-        assertFalse(takes(2, 5, 3, AGAIN));
-        assertFalse(takes(2, 5, 0, AGAIN));
-        assertTrue(takes(2, 5, 0, !AGAIN)); // from a process whose clock was set back
-        assertTrue(takes(2, 5, ProposalDeduplicator.REMEMBERED + 11, AGAIN));
+    void possiblyEvictedId_isAcceptedOnlyAsFirstAttempt() {
+        for (long id = 1; id <= ProposalDeduplicator.MAX_TRACKED_BATCHES + 10; id++)
+            assertTrue(accepts(2, 5, id, !RESENT));
+        assertFalse(accepts(2, 5, 3, RESENT));
+        assertFalse(accepts(2, 5, 0, RESENT));
+        assertTrue(accepts(2, 5, 0, !RESENT)); // from a process whose clock was set back
+        assertTrue(accepts(2, 5, ProposalDeduplicator.MAX_TRACKED_BATCHES + 11, RESENT));
     }
 }

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 /** Clients' requests between their arrival and the rules. */
 class RequestBatcherTest {
     private final PendingResponses pending = new PendingResponses(10_000, MemoryBudgets.ofHeap(1 << 30));
-    private final RequestBatcher intake = new RequestBatcher(pending, MemberMetrics.NONE);
-    private final Map<Long, Outcome> answers = new HashMap<>();
-    private final List<EtcdError> readRefusals = new ArrayList<>();
+    private final RequestBatcher batcher = new RequestBatcher(pending, MemberMetrics.NONE);
+    private final Map<Long, Outcome> responses = new HashMap<>();
+    private final List<EtcdError> readErrors = new ArrayList<>();
 
-    private Command command(long id, long askedNanos) {
-        assertTrue(pending.add(id, outcome -> answers.put(id, outcome), askedNanos, 1));
+    private Command command(long id, long receivedNanos) {
+        assertTrue(pending.add(id, outcome -> responses.put(id, outcome), receivedNanos, 1));
         return Command.of(InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(id))
                 .build());
@@ -41,36 +41,36 @@ class RequestBatcherTest {
                     }
 
                     @Override
-                    public void refused(EtcdError refusal) {
-                        readRefusals.add(refusal);
+                    public void reject(EtcdError error) {
+                        readErrors.add(error);
                     }
                 },
                 0);
     }
 
     @Test
-    void heldBeyondTheBound_isRefused() {
-        for (int i = 1; i <= RequestBatcher.MAX_HELD + 1; i++) intake.hold(command(i, 0));
-        assertEquals(Map.of(RequestBatcher.MAX_HELD + 1L, Outcome.refused(EtcdError.TOO_MANY_REQUESTS)), answers);
-        assertEquals(RequestBatcher.MAX_HELD, intake.takeProposals(7).size());
+    void heldBeyondLimit_isRejected() {
+        for (int i = 1; i <= RequestBatcher.MAX_HELD + 1; i++) batcher.hold(command(i, 0));
+        assertEquals(Map.of(RequestBatcher.MAX_HELD + 1L, Outcome.failure(EtcdError.TOO_MANY_REQUESTS)), responses);
+        assertEquals(RequestBatcher.MAX_HELD, batcher.takeProposals(7).size());
     }
 
     @Test
-    void expiredWhileHeld_isRefusedAndNeverProposed() { // spec LM-1
-        intake.hold(command(1, 0));
-        intake.hold(command(2, 100));
-        assertEquals(1, intake.expireProposals(50, EtcdError.DEADLINE_EXCEEDED));
-        assertEquals(Map.of(1L, Outcome.refused(EtcdError.DEADLINE_EXCEEDED)), answers);
-        assertEquals(1, intake.takeProposals(7).size());
+    void expiredWhileHeld_isRejectedAndNeverProposed() { // spec LM-1
+        batcher.hold(command(1, 0));
+        batcher.hold(command(2, 100));
+        assertEquals(1, batcher.expireProposals(50, EtcdError.DEADLINE_EXCEEDED));
+        assertEquals(Map.of(1L, Outcome.failure(EtcdError.DEADLINE_EXCEEDED)), responses);
+        assertEquals(1, batcher.takeProposals(7).size());
     }
 
     @Test
-    void readAskedInVain_isAskedAgainInTheSameTerm_otherwiseTheLeaderChanged() { // spec RG-3
-        intake.addAgain(read().askedIn(5));
-        assertEquals(1, intake.takeReads(5).size());
-        intake.add(read());
-        intake.addAgain(read().askedIn(5));
-        assertEquals(1, intake.takeReads(6).size());
-        assertEquals(List.of(EtcdError.LEADER_CHANGED), readRefusals);
+    void droppedRead_isRetriedOnlyInSameTerm() { // spec RG-3
+        batcher.retry(read().attemptedIn(5));
+        assertEquals(1, batcher.takeReads(5).size());
+        batcher.add(read());
+        batcher.retry(read().attemptedIn(5));
+        assertEquals(1, batcher.takeReads(6).size());
+        assertEquals(List.of(EtcdError.LEADER_CHANGED), readErrors);
     }
 }

@@ -30,18 +30,18 @@ import org.junit.jupiter.api.Test;
  */
 class SnapshotInstallerTest {
     private final TestInbox<SnapshotReceiver.Command> receiver = TestInbox.create();
-    private final TestInbox<SnapshotReceiver.Answer> answers = TestInbox.create();
+    private final TestInbox<SnapshotReceiver.OpenResponse> responses = TestInbox.create();
     private final TestInbox<Applier.Command> applier = TestInbox.create();
     private final TestInbox<WalWriter.Append> writer = TestInbox.create();
     private final WalQueue log = new WalQueue(writer.getRef());
-    private final SnapshotInstaller installations =
-            new SnapshotInstaller(receiver.getRef(), answers.getRef(), applier.getRef(), log, MemberMetrics.NONE);
+    private final SnapshotInstaller installer =
+            new SnapshotInstaller(receiver.getRef(), responses.getRef(), applier.getRef(), log, MemberMetrics.NONE);
 
-    private static SnapshotMetadata mark(long index) {
+    private static SnapshotMetadata metadata(long index) {
         return new SnapshotMetadata(index, 3, Membership.EMPTY);
     }
 
-    private static ReceivedSnapshot store(SnapshotMetadata mark) {
+    private static ReceivedSnapshot store(SnapshotMetadata metadata) {
         var environment =
                 new Environment(Clock.system(), new SimulatedDisk(), new SplittableRandom(1), new Failpoints());
         var options = new StateMachine.Options(1, 9, 0, 2);
@@ -51,46 +51,48 @@ class SnapshotInstallerTest {
                 options,
                 revision -> ResponseHeader.getDefaultInstance());
         var loaded = state.load(new BufferedBackend(new MemoryBackend(), environment.failpoints()));
-        return new ReceivedSnapshot("db-" + mark.index(), loaded);
+        return new ReceivedSnapshot("db-" + metadata.index(), loaded);
     }
 
     private SnapshotMetadata asked() {
-        return ((SnapshotReceiver.Open) receiver.receiveMessage()).mark();
+        return ((SnapshotReceiver.Open) receiver.receiveMessage()).metadata();
     }
 
     @Test
-    void opened_goesToTheLog_thenToTheApplier_thenTheRulesAreTold() {
-        installations.ask(mark(100));
-        assertEquals(mark(100), asked());
-        var store = store(mark(100));
-        assertNull(installations.answered(new SnapshotReceiver.Opened(mark(100), store)));
-        assertEquals(mark(100), writer.receiveMessage().batch().mark());
+    void snapshotOpened_isWrittenToWalBeforeApplierGetsIt() {
+        installer.install(metadata(100));
+        assertEquals(metadata(100), asked());
+        var store = store(metadata(100));
+        assertNull(installer.onOpenResponse(new SnapshotReceiver.Opened(metadata(100), store)));
+        assertEquals(metadata(100), writer.receiveMessage().batch().mark());
         assertTrue(applier.getAllReceived().isEmpty());
         assertEquals(
-                new Event.SnapshotInstalled(mark(100)),
-                installations.durable(log.onPersisted(1).restart()));
+                new Event.SnapshotInstalled(metadata(100)),
+                installer.onPersisted(log.onPersisted(1).restart()));
         assertEquals(new Applier.Install(store), applier.receiveMessage());
     }
 
     @Test
-    void notAtHand_isAbandoned() {
-        installations.ask(mark(100));
+    void snapshotUnavailable_isAbandoned() {
+        installer.install(metadata(100));
         assertEquals(
-                new Event.SnapshotAbandoned(mark(100)),
-                installations.answered(new SnapshotReceiver.NotAtHand(mark(100))));
-        installations.ask(mark(120));
-        assertEquals(mark(100), asked());
-        assertEquals(mark(120), asked());
+                new Event.SnapshotAbandoned(metadata(100)),
+                installer.onOpenResponse(new SnapshotReceiver.Unavailable(metadata(100))));
+        installer.install(metadata(120));
+        assertEquals(metadata(100), asked());
+        assertEquals(metadata(120), asked());
     }
 
     @Test
-    void newerAskedForMeanwhile_comesNext_andTheRulesWaitForIt() { // D18
-        installations.ask(mark(100));
-        installations.ask(mark(110));
-        installations.ask(mark(120));
-        assertEquals(mark(100), asked());
+    void newerSnapshotsRequestedMeanwhile_newestIsInstalledNext() { // D18
+        installer.install(metadata(100));
+        installer.install(metadata(110));
+        installer.install(metadata(120));
+        assertEquals(metadata(100), asked());
         assertTrue(receiver.getAllReceived().isEmpty());
-        assertNull(installations.answered(new SnapshotReceiver.NotAtHand(mark(100))), "or what is older is applied");
-        assertEquals(mark(120), asked());
+        assertNull(
+                installer.onOpenResponse(new SnapshotReceiver.Unavailable(metadata(100))),
+                "or what is older is applied");
+        assertEquals(metadata(120), asked());
     }
 }

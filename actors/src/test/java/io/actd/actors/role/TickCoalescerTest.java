@@ -9,15 +9,15 @@ import org.junit.jupiter.api.Test;
 /** Ticks of 100 ms. */
 class TickCoalescerTest {
     private final ManualClock clock = new ManualClock();
-    private final TickCoalescer pace = new TickCoalescer(clock, Duration.ofMillis(100));
+    private final TickCoalescer coalescer = new TickCoalescer(clock, Duration.ofMillis(100));
 
     @Test
-    void everyTickCounts_alsoOneThatIsLateAndTheOneAfterIt() {
+    void oneLateTick_allTicksCount() {
         assertEquals(5, counted(0, 100, 260, 300, 400));
     }
 
     @Test
-    void ticksHeldUpByAStall_countOnce() {
+    void tickBurstAfterStall_countsOnce() {
         assertEquals(3, counted(100, 3_000, 3_000, 3_000, 3_001, 3_100));
     }
 
@@ -25,7 +25,7 @@ class TickCoalescerTest {
         int counted = 0;
         for (long at : ticksAtMillis) {
             clock.set(Duration.ofMillis(at));
-            if (pace.counts()) counted++;
+            if (coalescer.acceptTick()) counted++;
         }
         return counted;
     }

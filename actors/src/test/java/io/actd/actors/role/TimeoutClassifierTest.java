@@ -24,45 +24,45 @@ class TimeoutClassifierTest {
     private final PeerConnections connections = new PeerConnections(clock, Duration.ofSeconds(2));
     private final TimeoutClassifier timeouts = new TimeoutClassifier(connections, 1, SECOND);
 
-    private void hearFromTo(long peer, int from, int to) {
+    private void receiveBetween(long peer, int from, int to) {
         for (int second = from; second <= to; second++) {
             clock.set(Duration.ofSeconds(second));
-            connections.heard(peer);
+            connections.recordMessage(peer);
         }
     }
 
-    private EtcdError askedAt(long asked, RaftStatus status) {
-        return timeouts.of(asked * SECOND, clock.nanoTime(), status, THREE);
+    private EtcdError errorForRequestAt(long asked, RaftStatus status) {
+        return timeouts.classify(asked * SECOND, clock.nanoTime(), status, THREE);
     }
 
     @Test
-    void noLeaderKnown_simplyTimesOut() {
+    void noLeaderKnown_isPlainTimeout() {
         clock.set(Duration.ofSeconds(20));
-        assertEquals(EtcdError.TIMEOUT, askedAt(10, LOST));
+        assertEquals(EtcdError.TIMEOUT, errorForRequestAt(10, LOST));
     }
 
     @Test
-    void askedShortlyBeforeTheLeaderWasElected_thePreviousOneFailed() {
-        timeouts.leaderKnown(11 * SECOND);
-        hearFromTo(2, 0, 20);
-        assertEquals(EtcdError.TIMEOUT_LEADER_FAIL, askedAt(10, FOLLOWING_2));
-        assertEquals(EtcdError.TIMEOUT, askedAt(9, FOLLOWING_2));
-        assertEquals(EtcdError.TIMEOUT, askedAt(12, FOLLOWING_2));
+    void requestShortlyBeforeElection_isLeaderFailure() {
+        timeouts.onLeaderElected(11 * SECOND);
+        receiveBetween(2, 0, 20);
+        assertEquals(EtcdError.TIMEOUT_LEADER_FAIL, errorForRequestAt(10, FOLLOWING_2));
+        assertEquals(EtcdError.TIMEOUT, errorForRequestAt(9, FOLLOWING_2));
+        assertEquals(EtcdError.TIMEOUT, errorForRequestAt(12, FOLLOWING_2));
     }
 
     @Test
-    void leaderNotHeardSinceThen_theConnectionWasLost() {
-        timeouts.leaderKnown(0);
-        hearFromTo(2, 11, 20);
-        assertEquals(EtcdError.TIMEOUT_CONNECTION_LOST, askedAt(10, FOLLOWING_2));
-        assertEquals(EtcdError.TIMEOUT, askedAt(12, FOLLOWING_2));
+    void leaderDisconnectedSinceRequest_isConnectionLost() {
+        timeouts.onLeaderElected(0);
+        receiveBetween(2, 11, 20);
+        assertEquals(EtcdError.TIMEOUT_CONNECTION_LOST, errorForRequestAt(10, FOLLOWING_2));
+        assertEquals(EtcdError.TIMEOUT, errorForRequestAt(12, FOLLOWING_2));
     }
 
     @Test
-    void leaderThatDidNotHearAMajority_lostTheConnection() {
-        timeouts.leaderKnown(0);
-        hearFromTo(2, 11, 20);
-        assertEquals(EtcdError.TIMEOUT_CONNECTION_LOST, askedAt(10, LEADING));
-        assertEquals(EtcdError.TIMEOUT, askedAt(12, LEADING)); // two of three are enough
+    void leaderWithoutConnectedQuorum_isConnectionLost() {
+        timeouts.onLeaderElected(0);
+        receiveBetween(2, 11, 20);
+        assertEquals(EtcdError.TIMEOUT_CONNECTION_LOST, errorForRequestAt(10, LEADING));
+        assertEquals(EtcdError.TIMEOUT, errorForRequestAt(12, LEADING)); // two of three are enough
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which writes go into one batch, and in which order. */
 class WalQueueTest {
-    private static final SnapshotMetadata MARK =
+    private static final SnapshotMetadata SNAPSHOT =
             new SnapshotMetadata(100, 3, Membership.of(Set.of(1L, 2L, 3L), Set.of()));
 
     private final TestInbox<WalWriter.Append> writer = TestInbox.create();
@@ -40,7 +40,7 @@ class WalQueueTest {
     }
 
     @Test
-    void whileABatchIsUnderWay_theNextForms() {
+    void batchInFlight_laterWritesShareNextBatch() {
         persist(new HardState(3, 0, 0), 1, 2);
         persist(new HardState(3, 0, 1), 3, 4);
         persist(new HardState(3, 0, 2), 5, 5);
@@ -50,13 +50,13 @@ class WalQueueTest {
         var second = written();
         assertEquals(3, second.entries().size());
         assertEquals(new HardState(3, 0, 2), second.hardState());
-        assertEquals(2, queue.onPersisted(2).lasts().size());
+        assertEquals(2, queue.onPersisted(2).lastIds().size());
     }
 
     // Figure 2: updated on stable storage before responding.
     @Test
-    void whatWaitsForABatch_comesWithItsEnd() {
-        var vote = new Message.RequestVoteReply(1, 2, 4, false, true);
+    void batchPersisted_releasesItsMessages() {
+        var vote = new Message.RequestVoteResponse(1, 2, 4, false, true);
         queue.add(new Effect.Persist(new HardState(4, 2, 0), List.of(), new EntryId(3, 0), true, List.of(vote)));
         queue.writeNext();
         assertEquals(new HardState(4, 2, 0), written().hardState());
@@ -65,10 +65,10 @@ class WalQueueTest {
 
     // The batch has only the mark and the commit index that makes it valid. So a torn write can keep nothing else.
     @Test
-    void restart_isWrittenByItself_inItsPlace() {
+    void restart_isWrittenInOrderAsSeparateBatch() {
         persist(new HardState(3, 1, 50), 51, 55);
         persist(new HardState(3, 1, 51), 56, 60);
-        queue.restart(MARK);
+        queue.restart(SNAPSHOT);
         persist(new HardState(3, 1, 52), 61, 62);
         assertEquals(5, written().entries().size());
         queue.onPersisted(1);
@@ -76,17 +76,17 @@ class WalQueueTest {
         assertNull(queue.onPersisted(2).restart());
         var restart = written();
         assertEquals(List.of(), restart.entries());
-        assertEquals(MARK, restart.mark());
+        assertEquals(SNAPSHOT, restart.mark());
         assertEquals(new HardState(3, 1, 100), restart.hardState());
-        assertEquals(MARK, queue.onPersisted(3).restart());
+        assertEquals(SNAPSHOT, queue.onPersisted(3).restart());
         assertEquals(2, written().entries().size());
     }
 
     // Otherwise the mark would no longer count (spec FM-29).
     @Test
-    void behindARestart_theSavedCommitIndexNeverFalls() {
-        queue.recovered(new HardState(2, 1, 50), 0);
-        queue.restart(MARK);
+    void afterRestart_savedCommitIndexNeverDecreases() {
+        queue.onRecovered(new HardState(2, 1, 50), 0);
+        queue.restart(SNAPSHOT);
         persist(new HardState(4, 2, 52), 61, 62);
         assertEquals(new HardState(2, 1, 100), written().hardState());
         queue.onPersisted(1);

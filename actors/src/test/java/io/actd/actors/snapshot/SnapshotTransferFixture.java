@@ -65,21 +65,21 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
         record Acknowledged(SnapshotAck ack) implements Owner {}
 
-        record FromSender(SnapshotSender.Ended ended) implements Owner {}
+        record FromSender(SnapshotSender.Finished finished) implements Owner {}
 
         enum StopAll implements Owner {
             INSTANCE
         }
     }
 
-    private static final class Engines implements BackendFactory {
+    private static final class MemoryBackends implements BackendFactory {
         private final Map<Path, MemoryBackend> all = new ConcurrentHashMap<>();
 
         @Override
         public Backend open(Path directory, Environment environment) {
-            var engine = all.computeIfAbsent(directory, path -> new MemoryBackend());
-            engine.reopen();
-            return engine;
+            var backend = all.computeIfAbsent(directory, path -> new MemoryBackend());
+            backend.reopen();
+            return backend;
         }
 
         @Override
@@ -92,7 +92,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     final ActorTestKit kit = ActorTestKit.create();
     final SimulatedDisk disk = new SimulatedDisk();
     final Environment environment = new Environment(Clock.system(), disk, new SplittableRandom(1), new Failpoints());
-    final StoreDirectories stores = new StoreDirectories(new Engines(), environment, SNAP);
+    final StoreDirectories stores = new StoreDirectories(new MemoryBackends(), environment, SNAP);
     final StateMachine leader = state(new MemoryBackend());
     final StateMachine follower;
     /** The reports to the metrics, in order, without times. */
@@ -100,39 +100,39 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     private final SnapshotMetrics metrics = new SnapshotMetrics() {
         @Override
-        public void sending(long peer) {
+        public void onSendStarted(long peer) {
             reported.add("sending to " + peer);
         }
 
         @Override
-        public void sent(long peer, long nanos) {
+        public void onSendSucceeded(long peer, long nanos) {
             reported.add("sent to " + peer);
         }
 
         @Override
-        public void notSent(long peer) {
+        public void onSendFailed(long peer) {
             reported.add("not sent to " + peer);
         }
 
         @Override
-        public void receiving(long peer) {
+        public void onReceiveStarted(long peer) {
             reported.add("receiving from " + peer);
         }
 
         @Override
-        public void received(long peer, long nanos, long durableNanos) {
+        public void onReceiveSucceeded(long peer, long nanos, long durableNanos) {
             reported.add("received from " + peer);
         }
 
         @Override
-        public void notReceived(long peer) {
+        public void onReceiveFailed(long peer) {
             reported.add("not received from " + peer);
         }
     };
-    final TestProbe<SnapshotSender.Ended> ended = kit.createTestProbe(SnapshotSender.Ended.class);
+    final TestProbe<SnapshotSender.Finished> finished = kit.createTestProbe(SnapshotSender.Finished.class);
     private final SnapshotSettings settings;
     private final ActorRef<Owner> owner;
-    private volatile Function<PeerMessage, List<PeerMessage>> weather = List::of;
+    private volatile Function<PeerMessage, List<PeerMessage>> injectFaults = List::of;
     private volatile ActorRef<SnapshotReceiver.Command> receiver;
     private final List<Entry> log = new ArrayList<>();
     private long nextKey;
@@ -149,9 +149,9 @@ final class SnapshotTransferFixture implements AutoCloseable {
         receiver = kit.spawn(receiving(), SnapshotReceiver.dispatcher());
     }
 
-    private StateMachine state(Backend engine) {
+    private StateMachine state(Backend backend) {
         return StateMachine.open(
-                new BufferedBackend(engine, environment.failpoints()),
+                new BufferedBackend(backend, environment.failpoints()),
                 environment,
                 new StateMachine.Options(LEADER, 9, 0, 2),
                 revision -> ResponseHeader.newBuilder().setRevision(revision).build());
@@ -159,17 +159,18 @@ final class SnapshotTransferFixture implements AutoCloseable {
 
     private Behavior<Owner> owner() {
         var identity = new PeerIdentity(9, LEADER);
-        var source = new SnapshotSource(leader, identity, new Wire(), Clock.system(), settings, metrics);
+        var source = new SnapshotSource(leader, identity, new FaultyTransport(), Clock.system(), settings, metrics);
         return Behaviors.setup(context -> {
             var senders = new SnapshotSenders<Owner>(context, source, new Failpoints(), Owner.FromSender::new);
             return Behaviors.receive(Owner.class)
                     .onAnyMessage(message -> {
                         switch (message) {
-                            case Owner.Begin begin -> senders.begin(begin.peer());
-                            case Owner.Acknowledged acknowledged -> senders.acknowledged(acknowledged.ack());
+                            case Owner.Begin begin -> senders.start(begin.peer());
+                            case Owner.Acknowledged acknowledged -> senders.onAck(acknowledged.ack());
                             case Owner.StopAll stop -> senders.stopAll();
                             case Owner.FromSender from -> {
-                                if (senders.hasEnded(from.ended())) ended.ref().tell(from.ended());
+                                if (senders.onFinished(from.finished()))
+                                    finished.ref().tell(from.finished());
                             }
                         }
                         return Behaviors.same();
@@ -179,14 +180,20 @@ final class SnapshotTransferFixture implements AutoCloseable {
     }
 
     private Behavior<SnapshotReceiver.Command> receiving() {
-        return SnapshotReceiver.create(new SnapshotReceiver.Parts(
-                new PeerIdentity(9, FOLLOWER), new Wire(), follower, stores, environment, settings, metrics));
+        return SnapshotReceiver.create(new SnapshotReceiver.Dependencies(
+                new PeerIdentity(9, FOLLOWER),
+                new FaultyTransport(),
+                follower,
+                stores,
+                environment,
+                settings,
+                metrics));
     }
 
-    private final class Wire implements PeerTransport {
+    private final class FaultyTransport implements PeerTransport {
         @Override
         public void send(PeerMessage message) {
-            for (var arriving : weather.apply(message)) {
+            for (var arriving : injectFaults.apply(message)) {
                 switch (arriving) {
                     case SnapshotChunk chunk -> receiver.tell(new SnapshotReceiver.Chunk(chunk));
                     case SnapshotAck ack -> owner.tell(new Owner.Acknowledged(ack));
@@ -199,12 +206,12 @@ final class SnapshotTransferFixture implements AutoCloseable {
         public void members(Collection<PeerAddress> members) {}
 
         @Override
-        public void introduce(PeerAddress stranger) {}
+        public void introduce(PeerAddress peer) {}
     }
 
     /** Sets what arrives for each message sent from now on. */
-    void weather(Function<PeerMessage, List<PeerMessage>> now) {
-        weather = now;
+    void injectFaults(Function<PeerMessage, List<PeerMessage>> newFaults) {
+        injectFaults = newFaults;
     }
 
     /** The leader applies so many puts and flushes. Returns the mark that a copy made now would have. */
@@ -253,29 +260,30 @@ final class SnapshotTransferFixture implements AutoCloseable {
         receiver = kit.spawn(receiving(), SnapshotReceiver.dispatcher());
     }
 
-    SnapshotReceiver.Answer open(SnapshotMetadata mark) {
-        var probe = kit.createTestProbe(SnapshotReceiver.Answer.class);
-        receiver.tell(new SnapshotReceiver.Open(mark, probe.ref()));
+    SnapshotReceiver.OpenResponse open(SnapshotMetadata metadata) {
+        var probe = kit.createTestProbe(SnapshotReceiver.OpenResponse.class);
+        receiver.tell(new SnapshotReceiver.Open(metadata, probe.ref()));
         return probe.receiveMessage();
     }
 
     /** Checks that the transfer was delivered up to that mark, and that the follower can install the store. */
-    void assertInstalls(SnapshotMetadata mark) {
-        var store = assertInstanceOf(SnapshotReceiver.Opened.class, open(mark)).store();
+    void assertInstalls(SnapshotMetadata metadata) {
+        var store =
+                assertInstanceOf(SnapshotReceiver.Opened.class, open(metadata)).snapshot();
         follower.install(store.state()).close();
         stores.delete("db");
-        assertEquals(mark, follower.mark());
+        assertEquals(metadata, follower.mark());
         assertEquals(leader.store().revision(), follower.store().revision());
         assertEquals(leader.store().hashKv(0), follower.store().hashKv(0));
     }
 
-    SnapshotSender.Ended awaitEnd() {
-        return ended.receiveMessage(Duration.ofSeconds(20));
+    SnapshotSender.Finished awaitFinished() {
+        return finished.receiveMessage(Duration.ofSeconds(20));
     }
 
     /** Waits until all of these were reported, in any order. */
     void awaitReported(String... reports) {
-        ended.awaitAssert(() -> {
+        finished.awaitAssert(() -> {
             assertEquals(
                     Stream.of(reports).sorted().toList(),
                     reported.stream().sorted().toList());

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends a copy of the store over a connection that loses, repeats and damages messages. */
 class SnapshotTransferTest {
-    private static final SnapshotSettings IMPATIENT = new SnapshotSettings(
+    private static final SnapshotSettings SHORT_TIMEOUT = new SnapshotSettings(
             200,
             4,
             1L << 40,
@@ -37,40 +37,40 @@ class SnapshotTransferTest {
             Duration.ofMillis(300));
 
     @Test
-    void store_arrives_andIsInstalled() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
-            var mark = environment.write(300);
-            environment.begin();
-            var end = environment.awaitEnd();
-            assertTrue(end.delivered());
-            assertEquals(mark, end.mark());
-            environment.assertInstalls(mark);
-            environment.awaitReported(
+    void healthyNetwork_snapshotIsDeliveredAndInstalled() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            var metadata = fixture.write(300);
+            fixture.begin();
+            var result = fixture.awaitFinished();
+            assertTrue(result.delivered());
+            assertEquals(metadata, result.metadata());
+            fixture.assertInstalls(metadata);
+            fixture.awaitReported(
                     "sending to 2", "receiving from 1", "received from 1", "sent to 2"); // operations.md §8.3
         }
     }
 
     @Test
-    void window_isNeverExceeded() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
+    void longTransfer_neverExceedsWindow() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
             var sent = new AtomicLong(-1);
             var wanted = new AtomicLong();
-            var most = new AtomicLong();
-            environment.weather(message -> {
+            var maxInFlight = new AtomicLong();
+            fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk) sent.accumulateAndGet(chunk.seq(), Math::max);
                 if (message instanceof SnapshotAck ack) wanted.accumulateAndGet(ack.nextSeq(), Math::max);
-                most.accumulateAndGet(sent.get() + 1 - wanted.get(), Math::max);
+                maxInFlight.accumulateAndGet(sent.get() + 1 - wanted.get(), Math::max);
                 return List.of(message);
             });
-            environment.write(300);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            assertTrue(most.get() <= FAST.windowChunks(), () -> "window " + most);
+            fixture.write(300);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            assertTrue(maxInFlight.get() <= FAST.windowChunks(), () -> "window " + maxInFlight);
         }
     }
 
     @Test
-    void pace_isKept_butALargeStoreIsReadFaster() throws IOException {
+    void throttledTransfer_respectsSizeDependentRate() throws IOException {
         var slow = new SnapshotSettings(
                 1000,
                 4,
@@ -87,18 +87,18 @@ class SnapshotTransferTest {
         assertEquals(47_500_000, slow.nanosPerChunk(60, 50_000));
         assertEquals(10_000_000, slow.nanosPerChunk(60, 100_000));
         assertEquals(10_000_000, slow.nanosPerChunk(0, 0));
-        try (var environment = new SnapshotTransferFixture(slow)) {
-            environment.write(100);
+        try (var fixture = new SnapshotTransferFixture(slow)) {
+            fixture.write(100);
             var chunks = new AtomicInteger();
-            environment.weather(message -> {
+            fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk) chunks.incrementAndGet();
                 return List.of(message);
             });
-            long begun = System.nanoTime();
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            long least = (chunks.get() - 1) * slow.nanosPerChunk(0, second);
-            assertTrue(System.nanoTime() - begun >= least, () -> chunks + " chunks");
+            long startNanos = System.nanoTime();
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            long minNanos = (chunks.get() - 1) * slow.nanosPerChunk(0, second);
+            assertTrue(System.nanoTime() - startNanos >= minNanos, () -> chunks + " chunks");
         }
     }
 
@@ -107,56 +107,56 @@ class SnapshotTransferTest {
      * up.
      */
     @Test
-    void secondTransferRightAfterTheFirst_isNotPaced() throws IOException {
+    void secondTransferRightAfterFirst_isNotThrottled() throws IOException {
         var never = new SnapshotSettings(
                 1000, 4, 1, Duration.ofDays(1), Duration.ofMillis(1), Duration.ofMillis(20), Duration.ofSeconds(20));
-        try (var environment = new SnapshotTransferFixture(never)) {
-            environment.write(2); // a chunk
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            var newer = environment.write(300);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(newer);
+        try (var fixture = new SnapshotTransferFixture(never)) {
+            fixture.write(2); // a chunk
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            var newer = fixture.write(300);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(newer);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-    void lossesAndRepetitions_changeNothing(int seed) throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
+    void messagesLostAndDuplicated_snapshotIsDelivered(int seed) throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
             var random = new Random(seed);
-            environment.weather(message -> {
+            fixture.injectFaults(message -> {
                 synchronized (random) {
                     return Collections.nCopies(random.nextInt(10) < 2 ? 0 : 1 + random.nextInt(2), message);
                 }
             });
-            var mark = environment.write(100);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
+            var metadata = fixture.write(100);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
         }
     }
 
     @Test
-    void bitFlippedOnTheWay_endsUndelivered_andLeavesNothing() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
-            environment.weather(onChunk(5, chunk -> {
+    void corruptChunk_failsTransferAndLeavesNoFiles() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            fixture.injectFaults(onChunk(5, chunk -> {
                 var bytes = chunk.bytes().toByteArray();
                 bytes[17] ^= 4;
                 return List.of(withBytes(chunk, bytes));
             }));
-            var mark = environment.write(100);
-            environment.begin();
-            assertFalse(environment.awaitEnd().delivered());
-            assertInstanceOf(SnapshotReceiver.NotAtHand.class, environment.open(mark));
-            assertEquals(List.of("db"), environment.directories());
-            environment.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
+            var metadata = fixture.write(100);
+            fixture.begin();
+            assertFalse(fixture.awaitFinished().delivered());
+            assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
+            assertEquals(List.of("db"), fixture.directories());
+            fixture.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
 
-            environment.weather(List::of);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
+            fixture.injectFaults(List::of);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
         }
     }
 
@@ -172,139 +172,139 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void receiverStartedAnew_endsTheTransferSoon_andTheNextArrives() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
+    void receiverRestarts_transferFailsAndNextSucceeds() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
             var held = new AtomicBoolean(true);
-            environment.weather(message -> {
+            fixture.injectFaults(message -> {
                 boolean late = message instanceof SnapshotChunk chunk && chunk.seq() >= 9;
                 return late && held.get() ? List.of() : List.of(message);
             });
-            var mark = environment.write(100);
-            environment.begin();
-            environment.ended.expectNoMessage(Duration.ofMillis(100));
-            environment.restartReceiver();
+            var metadata = fixture.write(100);
+            fixture.begin();
+            fixture.finished.expectNoMessage(Duration.ofMillis(100));
+            fixture.restartReceiver();
             held.set(false);
-            assertFalse(environment.awaitEnd().delivered());
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
+            assertFalse(fixture.awaitFinished().delivered());
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
         }
     }
 
     @Test
-    void senderStartedAnew_itsNewTransferReplacesTheOld() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
+    void senderRestarts_newTransferReplacesOld() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
             var first = new ArrayList<SnapshotChunk>();
-            environment.weather(message -> {
+            fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk chunk && chunk.seq() < 3) first.add(chunk);
                 return message instanceof SnapshotChunk chunk && chunk.seq() >= 9 ? List.of() : List.of(message);
             });
-            environment.write(100);
-            environment.begin();
-            environment.ended.expectNoMessage(Duration.ofMillis(100));
-            environment.stopAll();
-            environment.weather(List::of);
-            var mark = environment.write(10);
-            environment.begin();
-            first.forEach(environment::deliver); // late
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
+            fixture.write(100);
+            fixture.begin();
+            fixture.finished.expectNoMessage(Duration.ofMillis(100));
+            fixture.stopAll();
+            fixture.injectFaults(List::of);
+            var metadata = fixture.write(10);
+            fixture.begin();
+            first.forEach(fixture::deliver); // late
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
         }
     }
 
     @Test
-    void twoTransfersOnTheHeelsOfEachOther_theNewerIsInstalled() throws IOException { // D18
-        try (var environment = new SnapshotTransferFixture()) {
-            var older = environment.write(100);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            var newer = environment.write(10);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            assertInstanceOf(SnapshotReceiver.NotAtHand.class, environment.open(older));
-            assertEquals(List.of("db", StoreDirectories.nameOf(newer.index())), environment.directories());
-            environment.assertInstalls(newer);
+    void backToBackTransfers_newerIsInstalled() throws IOException { // D18
+        try (var fixture = new SnapshotTransferFixture()) {
+            var older = fixture.write(100);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            var newer = fixture.write(10);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(older));
+            assertEquals(List.of("db", StoreDirectories.nameOf(newer.index())), fixture.directories());
+            fixture.assertInstalls(newer);
         }
     }
 
     @Test
     void newerTransferDuringInstallation_isReceivedAndInstalledNext() throws IOException { // D18
-        try (var environment = new SnapshotTransferFixture()) {
-            var older = environment.write(100);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            var opened = assertInstanceOf(SnapshotReceiver.Opened.class, environment.open(older));
-            var newer = environment.write(10);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.follower.install(opened.store().state()).close();
-            environment.assertInstalls(newer);
+        try (var fixture = new SnapshotTransferFixture()) {
+            var older = fixture.write(100);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            var opened = assertInstanceOf(SnapshotReceiver.Opened.class, fixture.open(older));
+            var newer = fixture.write(10);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.follower.install(opened.snapshot().state()).close();
+            fixture.assertInstalls(newer);
         }
     }
 
     @Test
-    void whatIsAtHandAlready_isNotSentAgain() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
-            var mark = environment.write(200);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
+    void snapshotAlreadyAvailable_isNotSentAgain() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            var metadata = fixture.write(200);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
             var chunks = new AtomicInteger();
-            environment.weather(message -> {
+            fixture.injectFaults(message -> {
                 if (message instanceof SnapshotChunk) chunks.incrementAndGet();
                 return List.of(message);
             });
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
             assertTrue(chunks.get() <= 4 * FAST.windowChunks(), () -> chunks + " chunks");
         }
     }
 
     @Test
-    void peerSilent_endsUndelivered_andTheReceiverCleansUp() throws IOException {
-        try (var environment = new SnapshotTransferFixture(IMPATIENT)) {
-            environment.weather(message ->
+    void peerSilent_transferFailsAndReceiverCleansUp() throws IOException {
+        try (var fixture = new SnapshotTransferFixture(SHORT_TIMEOUT)) {
+            fixture.injectFaults(message ->
                     message instanceof SnapshotChunk chunk && chunk.seq() > 4 ? List.of() : List.of(message));
-            var mark = environment.write(100);
-            environment.begin();
-            assertFalse(environment.awaitEnd().delivered());
-            environment.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
-                assertEquals(List.of("db"), environment.directories());
+            var metadata = fixture.write(100);
+            fixture.begin();
+            assertFalse(fixture.awaitFinished().delivered());
+            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
+                assertEquals(List.of("db"), fixture.directories());
                 return null;
             });
-            assertInstanceOf(SnapshotReceiver.NotAtHand.class, environment.open(mark));
+            assertInstanceOf(SnapshotReceiver.Unavailable.class, fixture.open(metadata));
         }
     }
 
     @Test
-    void diskFull_endsUndelivered_theMemberGoesOn() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
-            environment.disk.onEveryOperation((operation, path) -> {
+    void diskFull_transferFailsAndNextSucceeds() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            fixture.disk.onEveryOperation((operation, path) -> {
                 if (path.toString().contains("db-")) throw new IOException("No space left on device");
             });
-            var mark = environment.write(100);
-            environment.begin();
-            assertFalse(environment.awaitEnd().delivered());
-            environment.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
-            environment.disk.onEveryOperation((operation, path) -> {});
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.assertInstalls(mark);
+            var metadata = fixture.write(100);
+            fixture.begin();
+            assertFalse(fixture.awaitFinished().delivered());
+            fixture.awaitReported("sending to 2", "receiving from 1", "not received from 1", "not sent to 2");
+            fixture.disk.onEveryOperation((operation, path) -> {});
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.assertInstalls(metadata);
         }
     }
 
     @Test
-    void caughtUpByItself_whatWasReceivedIsRemoved() throws IOException {
-        try (var environment = new SnapshotTransferFixture()) {
-            var mark = environment.write(60);
-            environment.begin();
-            assertTrue(environment.awaitEnd().delivered());
-            environment.catchUp();
-            assertEquals(mark, environment.follower.mark());
-            environment.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
-                assertEquals(List.of("db"), environment.directories());
+    void followerCatchesUpFromLog_receivedSnapshotIsDeleted() throws IOException {
+        try (var fixture = new SnapshotTransferFixture()) {
+            var metadata = fixture.write(60);
+            fixture.begin();
+            assertTrue(fixture.awaitFinished().delivered());
+            fixture.catchUp();
+            assertEquals(metadata, fixture.follower.mark());
+            fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
+                assertEquals(List.of("db"), fixture.directories());
                 return null;
             });
         }

@@ -38,10 +38,10 @@ class ReplayTest {
     }
 
     @Test
-    void whatTheMarkCovers_isLeftOut() {
-        var mark = new SnapshotMetadata(3, 1, THREE);
+    void entriesCoveredBySnapshot_areOmitted() {
+        var snapshot = new SnapshotMetadata(3, 1, THREE);
         replay.add(new WalBatch(entries(1, 1, 5), new HardState(1, 1, 4), null, true));
-        replay.add(new WalBatch(List.of(), null, mark, true));
-        assertEquals(new WalWriter.Recovered(new HardState(1, 1, 4), mark, entries(1, 4, 5)), replay.finish());
+        replay.add(new WalBatch(List.of(), null, snapshot, true));
+        assertEquals(new WalWriter.Recovered(new HardState(1, 1, 4), snapshot, entries(1, 4, 5)), replay.finish());
     }
 }

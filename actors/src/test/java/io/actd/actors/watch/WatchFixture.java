@@ -96,7 +96,8 @@ final class WatchFixture implements AutoCloseable {
         backend = new BufferedBackend(new MemoryBackend(), failpoints);
         store = MvccStore.load(backend, environment, (key, lease) -> {});
         var source = new WatchSource(() -> store, WatchFixture::header, blocking);
-        hub = kit.spawn(Supervision.restarted(WatchHub.create(source, settings, counts), new Failpoints()), "hub");
+        hub = kit.spawn(
+                Supervision.restartOnFailure(WatchHub.create(source, settings, counts), new Failpoints()), "hub");
     }
 
     private static Disk noDisk() {

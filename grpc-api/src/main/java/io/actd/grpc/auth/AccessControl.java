@@ -95,7 +95,7 @@ public final class AccessControl {
         while (true) {
             var before = member.state().auth();
             var refusal = refusal(caller, check);
-            if (refusal != null) return Outcome.refused(refusal);
+            if (refusal != null) return Outcome.failure(refusal);
             var outcome = read.get();
             if (member.state().auth() == before) return outcome;
         }
@@ -111,9 +111,9 @@ public final class AccessControl {
         Runnable known = () -> {
             var late = who(caller);
             if (late != null) then.accept(late);
-            else reply.done(Outcome.refused(EtcdError.INVALID_AUTH_TOKEN));
+            else reply.complete(Outcome.failure(EtcdError.INVALID_AUTH_TOKEN));
         };
-        onceKnown(caller, known, refusal -> reply.done(Outcome.refused(refusal)));
+        onceKnown(caller, known, refusal -> reply.complete(Outcome.failure(refusal)));
     }
 
     /** Goes on as soon as this member knows the caller's token: another member may have issued it a moment ago. */
@@ -129,7 +129,7 @@ public final class AccessControl {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
+            public void reject(EtcdError refusal) {
                 refused.accept(refusal);
             }
         });

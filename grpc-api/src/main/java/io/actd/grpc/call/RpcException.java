@@ -38,7 +38,7 @@ public final class RpcException extends RuntimeException {
         return switch (failure) {
             case RpcException known -> known;
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
-            case RequestException rejected -> new RpcException(rejected.refusal());
+            case RequestException rejected -> new RpcException(rejected.error());
             case ReadCompactedException overtaken -> new RpcException(EtcdError.COMPACTED);
             case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
             default -> {

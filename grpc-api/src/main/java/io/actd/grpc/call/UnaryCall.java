@@ -100,10 +100,10 @@ public final class UnaryCall implements ResponseCallback {
     }
 
     @Override
-    public void done(Outcome outcome) {
+    public void complete(Outcome outcome) {
         switch (outcome) {
-            case Outcome.Ok ok -> ok(ok.response());
-            case Outcome.Refused refused -> refuse(refused.refusal());
+            case Outcome.Success ok -> ok(ok.response());
+            case Outcome.Failure refused -> refuse(refused.error());
         }
     }
 
@@ -115,8 +115,8 @@ public final class UnaryCall implements ResponseCallback {
         noRoom = EtcdError.RESPONSE_DROPPED;
         return new ResponseCallback() {
             @Override
-            public void done(Outcome outcome) {
-                UnaryCall.this.done(outcome);
+            public void complete(Outcome outcome) {
+                UnaryCall.this.complete(outcome);
             }
 
             @Override

@@ -204,8 +204,8 @@ public final class WaitQueues {
                 .setKey(all.key())
                 .setRangeEnd(all.end())
                 .build();
-        return fresh(() ->
-                (RangeResponse) ok(access.read(caller, checks -> checks.check(range), () -> Outcome.ok(first(all)))));
+        return fresh(() -> (RangeResponse)
+                ok(access.read(caller, checks -> checks.check(range), () -> Outcome.success(first(all)))));
     }
 
     private RangeResponse first(KeyRange all) {
@@ -230,8 +230,8 @@ public final class WaitQueues {
 
     private static Message ok(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Ok ok -> ok.response();
-            case Outcome.Refused refused -> throw failure(refused.refusal());
+            case Outcome.Success ok -> ok.response();
+            case Outcome.Failure refused -> throw failure(refused.error());
         };
     }
 
@@ -244,7 +244,7 @@ public final class WaitQueues {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
+            public void reject(EtcdError refusal) {
                 answer.completeExceptionally(failure(refusal));
             }
         });

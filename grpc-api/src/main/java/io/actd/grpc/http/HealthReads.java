@@ -36,7 +36,7 @@ final class HealthReads {
             }
 
             @Override
-            public void refused(EtcdError refusal) {
+            public void reject(EtcdError refusal) {
                 error.complete(refusal.text());
             }
         });
@@ -46,8 +46,8 @@ final class HealthReads {
     private String read() {
         try {
             return switch (member.state().range(ONE_KEY)) {
-                case Outcome.Ok ok -> "";
-                case Outcome.Refused refused -> refused.refusal().text();
+                case Outcome.Success ok -> "";
+                case Outcome.Failure refused -> refused.error().text();
             };
         } catch (RuntimeException e) {
             return e.toString();

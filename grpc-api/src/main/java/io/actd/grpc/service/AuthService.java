@@ -338,11 +338,10 @@ public final class AuthService implements Auth {
                 .setName(request.getName())
                 .setSimpleToken(letters()));
         proposals.propose(Command.of(command.build()), outcome -> {
-            boolean changed = outcome instanceof Outcome.Refused refused
-                    && (refused.refusal() == EtcdError.AUTH_OLD_REVISION
-                            || refused.refusal() == EtcdError.LEADER_CHANGED);
+            boolean changed = outcome instanceof Outcome.Failure refused
+                    && (refused.error() == EtcdError.AUTH_OLD_REVISION || refused.error() == EtcdError.LEADER_CHANGED);
             if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
-            else call.done(outcome);
+            else call.complete(outcome);
         });
     }
 
@@ -353,7 +352,7 @@ public final class AuthService implements Auth {
     }
 
     private Outcome status(AuthState auth) {
-        return Outcome.ok(AuthStatusResponse.newBuilder()
+        return Outcome.success(AuthStatusResponse.newBuilder()
                 .setHeader(header())
                 .setEnabled(auth.enabled())
                 .setAuthRevision(auth.revision())
@@ -362,15 +361,15 @@ public final class AuthService implements Auth {
 
     private Outcome user(AuthUserGetRequest request, AuthState auth) {
         var user = auth.user(request.getName());
-        if (user == null) return Outcome.refused(EtcdError.USER_NOT_FOUND);
-        return Outcome.ok(AuthUserGetResponse.newBuilder()
+        if (user == null) return Outcome.failure(EtcdError.USER_NOT_FOUND);
+        return Outcome.success(AuthUserGetResponse.newBuilder()
                 .setHeader(header())
                 .addAllRoles(user.getRolesList())
                 .build());
     }
 
     private Outcome users(AuthState auth) {
-        return Outcome.ok(AuthUserListResponse.newBuilder()
+        return Outcome.success(AuthUserListResponse.newBuilder()
                 .setHeader(header())
                 .addAllUsers(auth.userNames())
                 .build());
@@ -378,16 +377,16 @@ public final class AuthService implements Auth {
 
     private Outcome role(AuthRoleGetRequest request, AuthState auth) {
         var role = auth.role(request.getRole());
-        if (role == null) return Outcome.refused(EtcdError.ROLE_NOT_FOUND);
+        if (role == null) return Outcome.failure(EtcdError.ROLE_NOT_FOUND);
         var permissions = request.getRole().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.getKeyPermissionList();
-        return Outcome.ok(AuthRoleGetResponse.newBuilder()
+        return Outcome.success(AuthRoleGetResponse.newBuilder()
                 .setHeader(header())
                 .addAllPerm(permissions)
                 .build());
     }
 
     private Outcome roles(AuthState auth) {
-        return Outcome.ok(AuthRoleListResponse.newBuilder()
+        return Outcome.success(AuthRoleListResponse.newBuilder()
                 .setHeader(header())
                 .addAllRoles(auth.roleNames())
                 .build());

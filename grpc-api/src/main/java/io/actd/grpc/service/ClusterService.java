@@ -124,7 +124,7 @@ public final class ClusterService implements Cluster {
                 () -> access.read(
                         call.caller(),
                         AuthChecks::user,
-                        () -> Outcome.ok(MemberListResponse.newBuilder()
+                        () -> Outcome.success(MemberListResponse.newBuilder()
                                 .setHeader(member.header(0))
                                 .addAllMembers(member.state().members().all())
                                 .build())));
@@ -137,8 +137,8 @@ public final class ClusterService implements Cluster {
     private static ResponseCallback then(UnaryCall call, Function<List<Member>, Message> answer) {
         return outcome -> {
             switch (outcome) {
-                case Outcome.Ok ok -> call.ok(answer.apply(((MemberListResponse) ok.response()).getMembersList()));
-                case Outcome.Refused refused -> call.refuse(refused.refusal());
+                case Outcome.Success ok -> call.ok(answer.apply(((MemberListResponse) ok.response()).getMembersList()));
+                case Outcome.Failure refused -> call.refuse(refused.error());
             }
         };
     }

@@ -133,7 +133,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
     }
 
     @Override
-    public void refused(EtcdError refusal) {
+    public void reject(EtcdError refusal) {
         call.refuse(refusal);
     }
 }

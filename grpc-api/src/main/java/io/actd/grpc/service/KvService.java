@@ -133,11 +133,11 @@ public final class KvService implements KV {
     private void afterRemoval(Outcome outcome, UnaryCall call) {
         boolean waits =
                 switch (outcome) {
-                    case Outcome.Ok ok -> true;
-                    case Outcome.Refused refused -> refused.refusal() == EtcdError.COMPACTED;
+                    case Outcome.Success ok -> true;
+                    case Outcome.Failure refused -> refused.error() == EtcdError.COMPACTED;
                 };
-        if (waits) member.afterCompaction(() -> call.done(outcome));
-        else call.done(outcome);
+        if (waits) member.afterCompaction(() -> call.complete(outcome));
+        else call.complete(outcome);
     }
 
     private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, UnaryCall call) {

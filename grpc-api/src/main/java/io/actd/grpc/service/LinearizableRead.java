@@ -20,7 +20,7 @@ record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implement
     }
 
     @Override
-    public void refused(EtcdError refusal) {
+    public void reject(EtcdError refusal) {
         if (refusal != EtcdError.LEADER_CHANGED) {
             call.refuse(refusal);
             return;
@@ -32,7 +32,7 @@ record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implement
             }
 
             @Override
-            public void refused(EtcdError again) {
+            public void reject(EtcdError again) {
                 call.refuse(again);
             }
         });

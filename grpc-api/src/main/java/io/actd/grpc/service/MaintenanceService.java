@@ -135,7 +135,7 @@ public final class MaintenanceService implements Maintenance {
     }
 
     private Outcome activeAlarms(AlarmType type) {
-        return Outcome.ok(AlarmResponse.newBuilder()
+        return Outcome.success(AlarmResponse.newBuilder()
                 .setHeader(member.header(member.state().store().revision()))
                 .addAllAlarms(member.state().alarms().active(type))
                 .build());
@@ -215,7 +215,7 @@ public final class MaintenanceService implements Maintenance {
                     var refusal = refusal(request.getVersion());
                     if (refusal == null)
                         setDowngrade(
-                                true, ServerVersion.parse(request.getVersion()).ofEtcd(), call);
+                                true, ServerVersion.parse(request.getVersion()).toEtcdVersion(), call);
                     else call.refuse(refusal);
                 }));
             case CANCEL -> setDowngrade(false, "", call);
@@ -238,7 +238,7 @@ public final class MaintenanceService implements Maintenance {
     private void setDowngrade(boolean enabled, String version, UnaryCall call) {
         var info = DowngradeInfoSetRequest.newBuilder().setEnabled(enabled).setVer(version);
         proposer.propose(proposer.command().setDowngradeInfoSet(info).build(), call.caller(), outcome -> {
-            if (outcome instanceof Outcome.Refused) call.done(outcome);
+            if (outcome instanceof Outcome.Failure) call.complete(outcome);
             else downgradeAnswered(call);
         });
     }

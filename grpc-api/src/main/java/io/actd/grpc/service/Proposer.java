@@ -97,8 +97,8 @@ public final class Proposer {
 
     private void propose(InternalRaftRequest request, ResponseCallback reply) {
         var command = Command.of(request);
-        if (command.bytes().length > maxRequestBytes) reply.done(Outcome.refused(EtcdError.REQUEST_TOO_LARGE));
-        else if (member.state().stoppedForSpace(request)) reply.done(Outcome.refused(EtcdError.NO_SPACE));
+        if (command.bytes().length > maxRequestBytes) reply.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
+        else if (member.state().stoppedForSpace(request)) reply.complete(Outcome.failure(EtcdError.NO_SPACE));
         else propose(command, HeapCost.of(request), reply);
     }
 
@@ -109,10 +109,10 @@ public final class Proposer {
         }
         var refusal = limits.reserve(cost);
         if (refusal != null) {
-            reply.done(Outcome.refused(refusal));
+            reply.complete(Outcome.failure(refusal));
             return;
         }
-        proposals.propose(command, reply.after(() -> limits.release(cost)));
+        proposals.propose(command, reply.precededBy(() -> limits.release(cost)));
     }
 
     /**
@@ -123,17 +123,17 @@ public final class Proposer {
         boolean heapFull = !limits.fits(HeapCost.of(request));
         var refusal = heapFull ? EtcdError.NO_SPACE : member.state().spaceRefusal(request);
         if (refusal == null) return false;
-        var outcome = Outcome.refused(refusal);
+        var outcome = Outcome.failure(refusal);
         boolean alarmMissing =
                 refusal == EtcdError.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
         if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
             proposals.propose(NoSpaceAlarm.of(member, proposals), raised -> {
                 raisingAlarm.set(false);
-                reply.done(outcome);
+                reply.complete(outcome);
             });
         } else {
-            reply.done(outcome);
+            reply.complete(outcome);
         }
         return true;
     }

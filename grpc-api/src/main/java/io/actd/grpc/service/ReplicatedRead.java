@@ -12,8 +12,8 @@ record ReplicatedRead(ReadApi member, ReadTask read) implements ReadTask {
     }
 
     @Override
-    public void refused(EtcdError refusal) {
+    public void reject(EtcdError refusal) {
         boolean waited = refusal == EtcdError.TIMEOUT && !member.status().hasLeader();
-        read.refused(waited ? EtcdError.DEADLINE_EXCEEDED : refusal);
+        read.reject(waited ? EtcdError.DEADLINE_EXCEEDED : refusal);
     }
 }

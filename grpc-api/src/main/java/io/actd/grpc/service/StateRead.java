@@ -27,15 +27,15 @@ record StateRead(UnaryCall call, Supplier<Outcome> read, Timed timed) implements
         try {
             long begun = System.nanoTime();
             var outcome = read.get();
-            timed.took(outcome instanceof Outcome.Ok, System.nanoTime() - begun);
-            call.done(outcome);
+            timed.took(outcome instanceof Outcome.Success, System.nanoTime() - begun);
+            call.complete(outcome);
         } catch (RuntimeException e) {
             call.broken(e);
         }
     }
 
     @Override
-    public void refused(EtcdError refusal) {
+    public void reject(EtcdError refusal) {
         call.refuse(refusal);
     }
 }

@@ -64,8 +64,8 @@ public final class KeepAliveStreams {
         var answer = new CompletableFuture<LeaseKeepAliveResponse>();
         leases.keepAlive(leaseId, outcome -> {
             switch (outcome) {
-                case Outcome.Ok ok -> answer.complete((LeaseKeepAliveResponse) ok.response());
-                case Outcome.Refused refused -> answer.completeExceptionally(new RpcException(refused.refusal()));
+                case Outcome.Success ok -> answer.complete((LeaseKeepAliveResponse) ok.response());
+                case Outcome.Failure refused -> answer.completeExceptionally(new RpcException(refused.error()));
             }
         });
         return answer;

@@ -82,8 +82,8 @@ final class RangePages {
                 .setLimit(Math.max(1, cost.keyValues()))
                 .setRevision(revision);
         return switch (state.range(page.build())) {
-            case Outcome.Ok ok -> (RangeResponse) ok.response();
-            case Outcome.Refused refused -> throw new RpcException(refused.refusal());
+            case Outcome.Success ok -> (RangeResponse) ok.response();
+            case Outcome.Failure refused -> throw new RpcException(refused.error());
         };
     }
 

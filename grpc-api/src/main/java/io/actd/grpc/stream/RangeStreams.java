@@ -43,7 +43,7 @@ public final class RangeStreams {
             }
 
             @Override
-            public void refused(EtcdError why) {
+            public void reject(EtcdError why) {
                 fresh.completeExceptionally(new RpcException(why));
             }
         };

@@ -245,7 +245,7 @@ final class MemberMeters implements MemberMetrics {
     }
 
     @Override
-    public void compactedRows(long rows) {
+    public void compactedRecords(long rows) {
         compactedRows.inc(rows);
     }
 

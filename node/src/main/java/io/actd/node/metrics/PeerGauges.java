@@ -33,7 +33,7 @@ final class PeerGauges {
             var remote = MemberIds.hex(peer);
             known.with(local, remote).set(now.contains(peer) ? 1 : 0);
             var broken = breaks.with(local, remote);
-            broken.inc(Math.max(0, member.connections().breaks(peer) - broken.getLongValue()));
+            broken.inc(Math.max(0, member.connections().disconnects(peer) - broken.getLongValue()));
             boolean speaks = now.contains(peer) && member.connections().isConnected(peer);
             active.with(local, remote).set(speaks ? 1 : 0);
         }

@@ -51,12 +51,12 @@ final class SnapshotMeters implements SnapshotMetrics {
     }
 
     @Override
-    public void sending(long peer) {
+    public void onSendStarted(long peer) {
         sending.with(label(peer)).inc();
     }
 
     @Override
-    public void sent(long peer, long nanos) {
+    public void onSendSucceeded(long peer, long nanos) {
         sending.with(label(peer)).dec();
         sent.with(label(peer)).inc();
         sendTime.with(label(peer)).observe(nanosToSeconds(nanos));
@@ -64,18 +64,18 @@ final class SnapshotMeters implements SnapshotMetrics {
     }
 
     @Override
-    public void notSent(long peer) {
+    public void onSendFailed(long peer) {
         sending.with(label(peer)).dec();
         notSent.with(label(peer)).inc();
     }
 
     @Override
-    public void receiving(long peer) {
+    public void onReceiveStarted(long peer) {
         receiving.with(label(peer)).inc();
     }
 
     @Override
-    public void received(long peer, long nanos, long durableNanos) {
+    public void onReceiveSucceeded(long peer, long nanos, long durableNanos) {
         receiving.with(label(peer)).dec();
         received.with(label(peer)).inc();
         receiveTime.with(label(peer)).observe(nanosToSeconds(nanos));
@@ -84,7 +84,7 @@ final class SnapshotMeters implements SnapshotMetrics {
     }
 
     @Override
-    public void notReceived(long peer) {
+    public void onReceiveFailed(long peer) {
         receiving.with(label(peer)).dec();
         notReceived.with(label(peer)).inc();
     }

@@ -90,15 +90,15 @@ class NodeMetricsTest {
     void storesOnTheirWay_areCountedByPeer() throws Exception {
         var metrics = metrics();
         var snapshots = metrics.member().snapshots();
-        snapshots.sending(0xb);
+        snapshots.onSendStarted(0xb);
         assertTrue(text(metrics).contains("etcd_network_snapshot_send_inflights_total{To=\"b\"} 1\n"));
-        snapshots.sent(0xb, 150_000_000);
-        snapshots.sending(0xb);
-        snapshots.notSent(0xb);
-        snapshots.receiving(0xc);
-        snapshots.received(0xc, 2_000_000, 1_000_000);
-        snapshots.receiving(0xc);
-        snapshots.notReceived(0xc);
+        snapshots.onSendSucceeded(0xb, 150_000_000);
+        snapshots.onSendStarted(0xb);
+        snapshots.onSendFailed(0xb);
+        snapshots.onReceiveStarted(0xc);
+        snapshots.onReceiveSucceeded(0xc, 2_000_000, 1_000_000);
+        snapshots.onReceiveStarted(0xc);
+        snapshots.onReceiveFailed(0xc);
         var text = text(metrics);
         for (var line : List.of(
                 "etcd_network_snapshot_send_inflights_total{To=\"b\"} 0",

@@ -212,7 +212,7 @@ final class ClusterTable implements MembershipView {
     }
 
     private static String remedy(ServerVersion needed) {
-        return "start this member with a release that speaks " + needed.ofEtcd()
+        return "start this member with a release that speaks " + needed.toEtcdVersion()
                 + (needed.release().isEmpty() ? "" : ", actd " + needed.release() + " or later");
     }
 

@@ -86,8 +86,8 @@ final class CommandExecutor {
     Outcome range(RangeRequest request) {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());
         var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
-        if (result.refusal() != null) return Outcome.refused(result.refusal());
-        return Outcome.ok(RangeAssembler.assemble(request, result)
+        if (result.refusal() != null) return Outcome.failure(result.refusal());
+        return Outcome.success(RangeAssembler.assemble(request, result)
                 .setHeader(headers.at(result.storeRevision()))
                 .build());
     }

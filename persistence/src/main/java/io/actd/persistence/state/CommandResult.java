@@ -19,7 +19,7 @@ record CommandResult(
         boolean compacted) {
 
     static CommandResult refused(EtcdError refusal) {
-        return new CommandResult(Outcome.refused(refusal), null, null, List.of(), null, false);
+        return new CommandResult(Outcome.failure(refusal), null, null, List.of(), null, false);
     }
 
     static CommandResult answered(Message response) {
@@ -27,7 +27,7 @@ record CommandResult(
     }
 
     static CommandResult wrote(Message response, @Nullable RevisionEvents events) {
-        return new CommandResult(Outcome.ok(response), null, events, List.of(), null, false);
+        return new CommandResult(Outcome.success(response), null, events, List.of(), null, false);
     }
 
     CommandResult with(LeaseChange change) {
@@ -44,7 +44,7 @@ record CommandResult(
 
     /** The response still lacks the key-values that {@code reads} names, if it names any. */
     CommandResult with(DeferredResponse.Builder reads, MvccStore store) {
-        if (reads.count() == 0 || !(outcome instanceof Outcome.Ok(var skeleton))) return this;
+        if (reads.count() == 0 || !(outcome instanceof Outcome.Success(var skeleton))) return this;
         return new CommandResult(outcome, reads.build(store, skeleton), events, leaseChanges, membership, compacted);
     }
 

@@ -34,6 +34,6 @@ public final class EtcdRecords {
                 if (downgrade.getEnabled()) return RecordCodec.ascii(downgrade.getTargetVersion());
             }
         }
-        return RecordCodec.ascii(ServerVersion.parse(RecordCodec.text(value)).ofEtcd());
+        return RecordCodec.ascii(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
     }
 }

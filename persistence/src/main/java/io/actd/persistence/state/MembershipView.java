@@ -36,7 +36,7 @@ public interface MembershipView {
         var downgrade = downgradeInfo();
         if (downgrade.getEnabled()) return downgrade.getTargetVersion();
         var version = version();
-        return version == null ? null : version.ofEtcd();
+        return version == null ? null : version.toEtcdVersion();
     }
 
     /** Whether all members know this feature, and always will: only then may anything of it be proposed or sent. */

@@ -155,7 +155,7 @@ public final class StateMachine implements AutoCloseable {
         try {
             return reading(read);
         } catch (BackendClosedException e) {
-            return Outcome.refused(EtcdError.STOPPED);
+            return Outcome.failure(EtcdError.STOPPED);
         }
     }
 
@@ -272,13 +272,13 @@ public final class StateMachine implements AutoCloseable {
             return retrying(state -> {
                 var response = state.executor.txns().read(request);
                 return response.isSmall()
-                        ? Outcome.ok(response.readAll())
-                        : Outcome.refused(EtcdError.TOO_MANY_REQUESTS);
+                        ? Outcome.success(response.readAll())
+                        : Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
             });
         } catch (RequestException e) {
-            return Outcome.refused(e.refusal());
+            return Outcome.failure(e.error());
         } catch (BackendClosedException e) {
-            return Outcome.refused(EtcdError.STOPPED);
+            return Outcome.failure(EtcdError.STOPPED);
         }
     }
 
@@ -297,8 +297,8 @@ public final class StateMachine implements AutoCloseable {
     public Outcome hashKv(HashKVRequest request) {
         return answering(state -> {
             var result = state.store.hashKv(request.getRevision());
-            if (result.refusal() != null) return Outcome.refused(result.refusal());
-            return Outcome.ok(HashKVResponse.newBuilder()
+            if (result.refusal() != null) return Outcome.failure(result.refusal());
+            return Outcome.success(HashKVResponse.newBuilder()
                     .setHeader(headers.at(result.storeRevision()))
                     .setHash(result.hash())
                     .setCompactRevision(result.compactRevision())
@@ -311,7 +311,7 @@ public final class StateMachine implements AutoCloseable {
     public Outcome hash() {
         return answering(state -> {
             long revision = state.store.revision(); // when hashing begins (spec H-2)
-            return Outcome.ok(HashResponse.newBuilder()
+            return Outcome.success(HashResponse.newBuilder()
                     .setHeader(headers.at(revision))
                     .setHash(state.backend.hash())
                     .build());

@@ -48,7 +48,7 @@ class AlarmTest {
     }
 
     private void accepted(InternalRaftRequest.Builder command) {
-        assertInstanceOf(Outcome.Ok.class, machine.apply(command).outcome());
+        assertInstanceOf(Outcome.Success.class, machine.apply(command).outcome());
     }
 
     private void refused(EtcdError expected, InternalRaftRequest.Builder command) {
@@ -146,7 +146,8 @@ class AlarmTest {
         accepted(command().setTxn(txn(op(get("a")))));
         assertEquals(1, machine.range(get("a")).getCount());
         assertInstanceOf(
-                Outcome.Ok.class, machine.state().readOnlyTxn(txn(op(get("a"))).build()));
+                Outcome.Success.class,
+                machine.state().readOnlyTxn(txn(op(get("a"))).build()));
     }
 
     @Test

@@ -201,7 +201,7 @@ class ClusterCommandsTest {
         var change = ConfChanges.parse(ConfChanges.add(50, member(4).build())).toBuilder()
                 .setNodeId(5)
                 .build();
-        assertThrows(Invariant.Broken.class, () -> machine.change(change.toByteArray()));
+        assertThrows(Invariant.ViolationError.class, () -> machine.change(change.toByteArray()));
     }
 
     @Test

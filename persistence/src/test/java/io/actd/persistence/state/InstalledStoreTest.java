@@ -189,7 +189,7 @@ class InstalledStoreTest {
             leader.some(10);
             var ahead = leader.behind(environment, leader.log.size());
             var loaded = received(ahead, copy);
-            assertThrows(Invariant.Broken.class, () -> ahead.install(loaded));
+            assertThrows(Invariant.ViolationError.class, () -> ahead.install(loaded));
         }
     }
 }

@@ -88,7 +88,7 @@ final class ReferenceStore {
     Outcome apply(InternalRaftRequest command) {
         events = new ArrayList<>();
         try {
-            return Outcome.ok(
+            return Outcome.success(
                     command.hasPut()
                             ? put(command.getPut())
                             : command.hasDeleteRange()
@@ -107,18 +107,18 @@ final class ReferenceStore {
                                                             : revoke(command.getLeaseRevoke()
                                                                     .getID()));
         } catch (Refused e) {
-            return Outcome.refused(e.refusal);
+            return Outcome.failure(e.refusal);
         }
     }
 
     Outcome read(RangeRequest request) {
         try {
             check(request, revision, false);
-            return Outcome.ok(range(request)
+            return Outcome.success(range(request)
                     .setHeader(StateMachineFixture.HEADERS.at(revision))
                     .build());
         } catch (Refused e) {
-            return Outcome.refused(e.refusal);
+            return Outcome.failure(e.refusal);
         }
     }
 

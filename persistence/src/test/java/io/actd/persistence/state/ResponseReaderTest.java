@@ -26,9 +26,9 @@ class ResponseReaderTest {
 
     private static Outcome inParts(Supplier<ResponseReader> open, long partBytes) {
         try {
-            return Outcome.ok(StateMachineFixture.inParts(open.get(), partBytes));
+            return Outcome.success(StateMachineFixture.inParts(open.get(), partBytes));
         } catch (RequestException e) {
-            return Outcome.refused(e.refusal());
+            return Outcome.failure(e.error());
         }
     }
 
@@ -69,7 +69,7 @@ class ResponseReaderTest {
                     .setSortOrder(RangeRequest.SortOrder.DESCEND);
             var tight = MemoryBudgets.ofHeap(5_000_000).of(MemoryBudgets.Budget.REPLIES);
             assertEquals(
-                    Outcome.refused(EtcdError.TOO_MANY_REQUESTS),
+                    Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
                     inParts(() -> state.openRange(byValue.build(), tight), 100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
             assertEquals(state.range(some), inParts(() -> state.openRange(some, tight), 100));
@@ -85,7 +85,7 @@ class ResponseReaderTest {
             try (var reader = machine.state().openRange(everything().build(), memory)) {
                 assertEquals(
                         EtcdError.TOO_MANY_REQUESTS,
-                        assertThrows(RequestException.class, reader::prepare).refusal());
+                        assertThrows(RequestException.class, reader::prepare).error());
             }
         }
     }
@@ -111,7 +111,7 @@ class ResponseReaderTest {
             assertFalse(machine.state().isLong(txn.build()));
             machine.put("k", LARGE);
             assertEquals(
-                    Outcome.refused(EtcdError.TOO_MANY_REQUESTS),
+                    Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
                     machine.state().readOnlyTxn(txn.build()));
         }
     }

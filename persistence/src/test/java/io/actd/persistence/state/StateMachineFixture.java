@@ -107,7 +107,7 @@ final class StateMachineFixture implements AutoCloseable {
         if (applied.deferred() == null) return applied;
         var outcome = applied.outcome() == null
                 ? null
-                : Outcome.ok(inParts(applied.deferred().open(MemoryBudgets.unlimited()), 20));
+                : Outcome.success(inParts(applied.deferred().open(MemoryBudgets.unlimited()), 20));
         return new ApplyResult(
                 applied.requestId(),
                 outcome,
@@ -205,7 +205,7 @@ final class StateMachineFixture implements AutoCloseable {
 
     static <M extends Message> M ok(Class<M> type, Outcome outcome) {
         return assertInstanceOf(
-                type, assertInstanceOf(Outcome.Ok.class, outcome).response());
+                type, assertInstanceOf(Outcome.Success.class, outcome).response());
     }
 
     static EtcdError refusal(ApplyResult applied) {
@@ -213,7 +213,7 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     static EtcdError refusal(Outcome outcome) {
-        return assertInstanceOf(Outcome.Refused.class, outcome).refusal();
+        return assertInstanceOf(Outcome.Failure.class, outcome).error();
     }
 
     private static Outcome outcome(ApplyResult applied) {

@@ -71,7 +71,7 @@ class StateMachineTest {
     @Test
     void entries_come_in_order() {
         var entry = new Entry(1, 2, Entry.Type.NORMAL, Payload.EMPTY);
-        assertThrows(Invariant.Broken.class, () -> machine.state().apply(entry));
+        assertThrows(Invariant.ViolationError.class, () -> machine.state().apply(entry));
     }
 
     @Test

@@ -217,7 +217,7 @@ class TxnTest {
                 assertEquals(answer, slow.apply(txn).outcome(), "revision " + revision);
                 assertNotNull(answer);
                 boolean compacted = revision < 3;
-                assertEquals(compacted, answer.equals(Outcome.refused(EtcdError.COMPACTED)), "revision " + revision);
+                assertEquals(compacted, answer.equals(Outcome.failure(EtcdError.COMPACTED)), "revision " + revision);
             }
             assertEquals(
                     machine.state().hashKv(HashKVRequest.getDefaultInstance()),

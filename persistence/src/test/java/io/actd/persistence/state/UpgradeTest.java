@@ -82,7 +82,7 @@ class UpgradeTest {
         assertFalse(machine.state().members().allows(Feature.LIMITS_IN_LOG));
         assertEquals(9, machine.grant(1, 5).getTTL());
         machine.change(learner(4, 3));
-        assertTrue(machine.change(learner(5, 3)).outcome() instanceof Outcome.Refused);
+        assertTrue(machine.change(learner(5, 3)).outcome() instanceof Outcome.Failure);
 
         raise(machine, ServerVersion.CURRENT.toString());
         assertEquals(5, machine.grant(2, 5).getTTL());

@@ -146,7 +146,7 @@ class WalTest {
     void entries_withAGapBreakAPromise() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(null, entries(1, 1, 5, 3)));
-            assertThrows(Invariant.Broken.class, () -> wal.append(batch(null, entry(1, 7, 3))));
+            assertThrows(Invariant.ViolationError.class, () -> wal.append(batch(null, entry(1, 7, 3))));
         }
     }
 

@@ -10,29 +10,29 @@ import java.util.function.Consumer;
  * <p>Every name used here is listed in {@code docs/design/invariants.md}; a test compares the two.
  */
 public final class Invariant {
-    private static volatile Consumer<Broken> lastWords = broken -> {};
+    private static volatile Consumer<ViolationError> violationHandler = violation -> {};
 
     private Invariant() {}
 
     /**
-     * Sets an action that runs before a {@link Broken} is thrown. A server process ends itself in it, so that no
+     * Sets an action that runs before a {@link ViolationError} is thrown. A server process ends itself in it, so that no
      * stream, future or thread can hide the error. Without an action the error only reaches the caller.
      */
-    public static void whenBroken(Consumer<Broken> end) {
-        lastWords = end;
+    public static void setViolationHandler(Consumer<ViolationError> handler) {
+        violationHandler = handler;
     }
 
-    private static Broken broken(String message) {
-        var broken = new Broken(message);
-        lastWords.accept(broken);
-        return broken;
+    private static ViolationError violation(String message) {
+        var violation = new ViolationError(message);
+        violationHandler.accept(violation);
+        return violation;
     }
 
     /** Thrown when a condition does not hold. No code recovers from it; the process ends. */
-    public static final class Broken extends Error {
+    public static final class ViolationError extends Error {
         private static final long serialVersionUID = 1L;
 
-        Broken(String message) {
+        ViolationError(String message) {
             super(message);
         }
     }
@@ -42,18 +42,18 @@ public final class Invariant {
      *
      * @param name the name under which the condition is listed, in kebab case
      * @param values values that explain the failure
-     * @throws Broken if the condition does not hold
+     * @throws ViolationError if the condition does not hold
      */
     public static void check(boolean condition, String name, Object... values) {
         if (!condition) {
-            throw broken("invariant " + name + " broken: " + Arrays.toString(values));
+            throw violation("invariant " + name + " broken: " + Arrays.toString(values));
         }
     }
 
     /** As {@link #check(boolean, String, Object...)} for two numbers, without boxing while the condition holds. */
     public static void check(boolean condition, String name, long a, long b) {
         if (!condition) {
-            throw broken("invariant " + name + " broken: [" + a + ", " + b + "]");
+            throw violation("invariant " + name + " broken: [" + a + ", " + b + "]");
         }
     }
 }

@@ -72,7 +72,7 @@ final class FinalChecks {
                 wrong.add("TABLES of " + machine.name() + " differ: " + its + " from " + tables);
             wrong.addAll(leftByLeases(machine.name(), api.state()));
             var outcome = api.state().hashKv(HashKVRequest.getDefaultInstance());
-            if (!(outcome instanceof Outcome.Ok ok)) {
+            if (!(outcome instanceof Outcome.Success ok)) {
                 wrong.add("HASH refused by " + machine.name() + ": " + outcome);
                 continue;
             }
@@ -87,7 +87,7 @@ final class FinalChecks {
     /** A pair lives no longer than its lease (spec L-4). */
     private static List<String> leftByLeases(String name, StateMachine state) {
         var everything = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
-        if (!(state.range(everything.build()) instanceof Outcome.Ok ok)) return List.of();
+        if (!(state.range(everything.build()) instanceof Outcome.Success ok)) return List.of();
         return ((RangeResponse) ok.response())
                 .getKvsList().stream()
                         .filter(pair -> pair.getLease() != 0)

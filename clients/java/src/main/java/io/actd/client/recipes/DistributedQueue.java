@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * for thousands of items, not millions.
  */
 public final class DistributedQueue {
-    /** An item that this program works on. If it is closed without {@link #done}, another program gets it. */
+    /** An item that this program works on. If it is closed without {@link #complete}, another program gets it. */
     public static final class Item implements AutoCloseable {
         private final Store store;
         private final LockHandle claim;

@@ -101,7 +101,7 @@ public final class EmbeddedServer {
                 lease,
                 false,
                 outcome -> ending.complete(
-                        !(outcome instanceof Outcome.Ok(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
+                        !(outcome instanceof Outcome.Success(LeaseTimeToLiveResponse left)) || left.getTTL() == 0));
         return ending.completeOnTimeout(true, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();
     }

@@ -4,7 +4,7 @@ import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import io.actd.raft.Message.AppendEntries;
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.simulation.scheduler.ObservedJournal;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -100,7 +100,7 @@ final class LogInvariants {
         }
 
         /** Acknowledged entries are on the member's disk (Figure 2). If one entry of a batch is durable, the whole batch is. */
-        void acknowledged(AppendEntriesReply reply) {
+        void acknowledged(AppendEntriesResponse reply) {
             if (!goesOn) goOn();
             if (reachesWhatIsUnderWay(reply.matchIndex())) {
                 long start = written.start().index();
@@ -169,7 +169,7 @@ final class LogInvariants {
         moments.put(CoverageEvent.STORE_INSTALLED, installed);
     }
 
-    void acknowledged(AppendEntriesReply reply) {
+    void acknowledged(AppendEntriesResponse reply) {
         if (!reply.rejected()) log(reply.from()).acknowledged(reply);
     }
 

@@ -157,7 +157,7 @@ public final class RaftInvariants {
     public void sent(PeerMessage message) {
         if (!(message instanceof PeerMessage.Raft raft)) return;
         switch (raft.message()) {
-            case Message.RequestVoteReply reply -> {
+            case Message.RequestVoteResponse reply -> {
                 if (!reply.preVote()) heardTerm(reply.from(), reply.term());
                 if (reply.granted() && !reply.preVote()) checkVote(reply.from(), reply.term(), reply.to());
             }
@@ -174,7 +174,7 @@ public final class RaftInvariants {
             }
             case Message.Heartbeat heartbeat -> checkLeader(heartbeat.term(), heartbeat.from());
             case Message.InstallSnapshot install -> checkLeader(install.term(), install.from());
-            case Message.AppendEntriesReply reply -> logs.acknowledged(reply);
+            case Message.AppendEntriesResponse reply -> logs.acknowledged(reply);
             default -> {}
         }
     }

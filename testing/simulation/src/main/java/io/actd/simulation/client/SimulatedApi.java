@@ -30,12 +30,13 @@ final class SimulatedApi {
     static void serve(MemberApi member, Message request, ResponseCallback reply) {
         switch (request) {
             case RangeRequest range -> {
-                if (range.getSerializable()) reply.done(member.state().range(range));
+                if (range.getSerializable()) reply.complete(member.state().range(range));
                 else read(member, () -> member.state().range(range), reply);
             }
             case TxnRequest txn
             when RequestChecks.isReadOnly(txn) -> {
-                if (RequestChecks.isSerializable(txn)) reply.done(member.state().readOnlyTxn(txn));
+                if (RequestChecks.isSerializable(txn))
+                    reply.complete(member.state().readOnlyTxn(txn));
                 else read(member, () -> member.state().readOnlyTxn(txn), reply);
             }
             case TxnRequest txn -> write(member, command(member).setTxn(txn), reply);
@@ -62,14 +63,14 @@ final class SimulatedApi {
         var state = member.state();
         var user = request.getHeader().getUsername();
         if (!state.members().allows(Feature.USERS)) {
-            reply.done(Outcome.refused(EtcdError.NOT_CAPABLE));
+            reply.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
         } else if (request.hasRange()) {
             read(
                     member,
                     () -> {
                         var who = new AuthInfo(user, state.auth().revision());
                         var refusal = state.checks(who).read(request.getRange());
-                        return refusal == null ? state.range(request.getRange()) : Outcome.refused(refusal);
+                        return refusal == null ? state.range(request.getRange()) : Outcome.failure(refusal);
                     },
                     reply);
         } else {
@@ -89,12 +90,12 @@ final class SimulatedApi {
         member.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                reply.done(read.get());
+                reply.complete(read.get());
             }
 
             @Override
-            public void refused(EtcdError refusal) {
-                reply.done(Outcome.refused(refusal));
+            public void reject(EtcdError refusal) {
+                reply.complete(Outcome.failure(refusal));
             }
         });
     }

@@ -67,8 +67,8 @@ public final class SimulatedRpc {
                         machine.notOnEnd(broken);
                         back(
                                 switch (outcome) {
-                                    case Outcome.Ok ok -> new CallResult.Ok(ok.response());
-                                    case Outcome.Refused refused -> new CallResult.Refused(refused.refusal());
+                                    case Outcome.Success ok -> new CallResult.Ok(ok.response());
+                                    case Outcome.Failure refused -> new CallResult.Refused(refused.error());
                                 });
                     }));
         }

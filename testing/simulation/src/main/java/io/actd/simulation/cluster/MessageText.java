@@ -36,20 +36,20 @@ final class MessageText {
                         mix(1, append.term(), append.leaderCommit()),
                         mix(append.previous()),
                         append.entries().size());
-            case Message.AppendEntriesReply reply ->
+            case Message.AppendEntriesResponse reply ->
                 mix(mix(2, reply.term(), reply.matchIndex()), mix(reply.hint()), reply.rejected() ? 1 : 0);
             case Message.Heartbeat beat -> mix(mix(3, beat.term(), beat.commitIndex()), beat.readRound(), 0);
-            case Message.HeartbeatReply reply -> mix(4, reply.term(), reply.readRound());
+            case Message.HeartbeatResponse reply -> mix(4, reply.term(), reply.readRound());
             case Message.RequestVote vote -> mix(mix(5, vote.term(), vote.preVote() ? 1 : 0), mix(vote.last()), 0);
-            case Message.RequestVoteReply reply ->
+            case Message.RequestVoteResponse reply ->
                 mix(mix(6, reply.term(), reply.preVote() ? 1 : 0), reply.granted() ? 1 : 0, 0);
             case Message.InstallSnapshot install ->
-                mix(7, install.term(), install.mark().index());
+                mix(7, install.term(), install.snapshot().index());
             case Message.TimeoutNow now -> mix(8, now.term(), 0);
             case Message.ForwardedProposal forwarded ->
                 mix(9, forwarded.term(), forwarded.payloads().size());
             case Message.ReadIndexRequest request -> mix(10, request.term(), request.readId());
-            case Message.ReadIndexReply reply -> mix(mix(11, reply.term(), reply.readId()), reply.readIndex(), 0);
+            case Message.ReadIndexResponse reply -> mix(mix(11, reply.term(), reply.readId()), reply.readIndex(), 0);
         };
     }
 

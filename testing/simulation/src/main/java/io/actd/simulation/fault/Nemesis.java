@@ -386,7 +386,7 @@ public final class Nemesis {
         serving.soon(
                 "api",
                 () -> api.transferLeadership(to.memberId(), outcome -> {
-                    if (outcome instanceof Outcome.Ok) count(fault);
+                    if (outcome instanceof Outcome.Success) count(fault);
                 }));
         return false;
     }

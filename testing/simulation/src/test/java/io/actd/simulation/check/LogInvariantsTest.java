@@ -8,7 +8,7 @@ import io.actd.raft.EntryId;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
 import io.actd.raft.Message.AppendEntries;
-import io.actd.raft.Message.AppendEntriesReply;
+import io.actd.raft.Message.AppendEntriesResponse;
 import io.actd.raft.Payload;
 import io.actd.raft.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ class LogInvariantsTest {
     }
 
     private void acknowledges(long member, long term, long matchIndex) {
-        promises.acknowledged(new AppendEntriesReply(member, 9, term, matchIndex, false, EntryId.ZERO));
+        promises.acknowledged(new AppendEntriesResponse(member, 9, term, matchIndex, false, EntryId.ZERO));
     }
 
     // ---- what is written

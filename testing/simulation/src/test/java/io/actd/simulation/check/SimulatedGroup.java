@@ -172,7 +172,7 @@ final class SimulatedGroup {
     }
 
     private void grant(Member member, long term, long candidate) {
-        promises.sent(raft(new Message.RequestVoteReply(member.id, candidate, term, false, true)));
+        promises.sent(raft(new Message.RequestVoteResponse(member.id, candidate, term, false, true)));
     }
 
     // ---- the log
@@ -233,7 +233,7 @@ final class SimulatedGroup {
     }
 
     private void acknowledge(Member member, long match) {
-        promises.sent(raft(new Message.AppendEntriesReply(member.id, 0, member.term, match, false, EntryId.ZERO)));
+        promises.sent(raft(new Message.AppendEntriesResponse(member.id, 0, member.term, match, false, EntryId.ZERO)));
     }
 
     // ---- lives
@@ -252,7 +252,7 @@ final class SimulatedGroup {
         if (state.votedFor() != 0 && now(Flaw.LOSES_ITS_VOTE)) state = new HardState(state.currentTerm(), 0, 0);
         begin(member, state);
         if (before > 1 && now(Flaw.GOES_BACK_TO_AN_OLD_TERM))
-            promises.sent(raft(new Message.RequestVoteReply(member.id, 0, 0, false, false)));
+            promises.sent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false)));
         if (member.servedIndex > 1 && now(Flaw.SERVES_AN_OLDER_STATE))
             saw(member, status(member), member.servedIndex - 1);
     }
