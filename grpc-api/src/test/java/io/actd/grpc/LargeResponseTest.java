@@ -62,7 +62,7 @@ class LargeResponseTest {
     /** Leaves so many bytes of a share free. */
     private void exhaust(MemoryBudgets.Budget holder, long freeBytes) {
         var share = server.member().memory().of(holder);
-        share.take(share.limitBytes() - freeBytes);
+        share.acquire(share.limitBytes() - freeBytes);
     }
 
     @Test
@@ -144,7 +144,7 @@ class LargeResponseTest {
         exhaust(MemoryBudgets.Budget.CALLS, 10_000);
         assertEquals(0, calls.get("short").getCount());
         assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> calls.get("long".repeat(10_000))));
-        server.member().memory().of(MemoryBudgets.Budget.CALLS).take(10_000);
+        server.member().memory().of(MemoryBudgets.Budget.CALLS).acquire(10_000);
         var request = StatusRequest.getDefaultInstance();
         var status = TestServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());
         assertEquals(

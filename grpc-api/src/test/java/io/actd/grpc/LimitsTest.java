@@ -245,7 +245,7 @@ class LimitsTest {
                     () -> server.member()
                                     .memory()
                                     .of(MemoryBudgets.Budget.REQUESTS)
-                                    .heldBytes()
+                                    .usedBytes()
                             == 0);
         }
     }
@@ -266,7 +266,7 @@ class LimitsTest {
                 var socket = connect(server)) {
             var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
             long taken = requests.limitBytes() - 400_000;
-            requests.take(taken);
+            requests.acquire(taken);
             var incomplete = Arrays.copyOf(new byte[] {0, 0, 1, 0, 0}, 10_000);
             for (int i = 0; i < 50; i++) {
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Watch/Watch"));
@@ -276,7 +276,7 @@ class LimitsTest {
             var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k".repeat(30_000)));
             assertTrue(answers.next().getCreated());
-            requests.free(taken);
+            requests.release(taken);
         }
     }
 
@@ -306,9 +306,9 @@ class LimitsTest {
             var memory = server.member().memory();
             await(
                     "memory",
-                    () -> memory.of(MemoryBudgets.Budget.REQUESTS).heldBytes()
+                    () -> memory.of(MemoryBudgets.Budget.REQUESTS).usedBytes()
                                     + memory.of(MemoryBudgets.Budget.CONNECTIONS)
-                                            .heldBytes()
+                                            .usedBytes()
                             == 0);
         }
     }
@@ -318,7 +318,7 @@ class LimitsTest {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
-            memory.take(memory.limitBytes() - 400_000);
+            memory.acquire(memory.limitBytes() - 400_000);
             for (int i = 0; i < 100; i++)
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
             await("a count", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
@@ -344,12 +344,12 @@ class LimitsTest {
             try (var socket = connect(server)) {
                 int asked = (int) (replies.limitBytes() >> 20) + 10;
                 for (int i = 0; i < asked; i++) ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
-                await("most of the memory", () -> replies.heldBytes() > replies.limitBytes() * 2 / 3);
+                await("most of the memory", () -> replies.usedBytes() > replies.limitBytes() * 2 / 3);
                 assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
-                assertTrue(replies.heldBytes() <= replies.limitBytes());
+                assertTrue(replies.usedBytes() <= replies.limitBytes());
 
                 long rest = replies.limitBytes();
-                replies.take(rest);
+                replies.acquire(rest);
                 assertEquals("UNKNOWN etcdserver: too many requests", TestServer.refusal(() -> calls.range(get)));
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
@@ -358,11 +358,11 @@ class LimitsTest {
                         "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
                         TestServer.refusal(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
-                replies.free(rest);
+                replies.release(rest);
             }
-            await("memory", () -> replies.heldBytes() == 0);
+            await("memory", () -> replies.usedBytes() == 0);
             assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
-            await("memory", () -> replies.heldBytes() == 0);
+            await("memory", () -> replies.usedBytes() == 0);
         }
     }
 
@@ -381,7 +381,7 @@ class LimitsTest {
                 assertTrue(met.containsKey(Limit.MEMORY));
                 assertEquals(length, calls.range(get).getKvs(0).getValue().size());
             }
-            await("memory", () -> memory.heldBytes() == 0);
+            await("memory", () -> memory.usedBytes() == 0);
         }
     }
 
@@ -399,11 +399,11 @@ class LimitsTest {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
                 ask(socket, 1, "/etcdserverpb.KV/Range", get);
-                await("a count", () -> memory.heldBytes() > 30_000);
+                await("a count", () -> memory.usedBytes() > 30_000);
                 var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
-                assertEquals(values == 2, replies.heldBytes() == 0, "only a long range has more to read");
+                assertEquals(values == 2, replies.usedBytes() == 0, "only a long range has more to read");
             }
-            await("memory", () -> memory.heldBytes() == 0);
+            await("memory", () -> memory.usedBytes() == 0);
         }
     }
 
@@ -416,19 +416,19 @@ class LimitsTest {
             var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
             ask(socket, 1, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
-            assertTrue(replies.heldBytes() > 100_000);
+            assertTrue(replies.usedBytes() > 100_000);
             send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
             send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
             next(socket, HEADERS); // the trailers
-            await("memory", () -> replies.heldBytes() == 0);
+            await("memory", () -> replies.usedBytes() == 0);
 
             ask(socket, 3, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
-            assertTrue(replies.heldBytes() > 100_000);
+            assertTrue(replies.usedBytes() > 100_000);
             send(socket, RST_STREAM, 0, 3, new byte[4]);
             send(socket, PING, 0, 0, new byte[8]);
             next(socket, PING);
-            assertEquals(0, replies.heldBytes());
+            assertEquals(0, replies.usedBytes());
         }
     }
 

@@ -15,11 +15,11 @@ class RequestBufferTest {
         var buffer = new RequestBuffer(memory);
         for (int i = 0; i < 1000; i++) buffer.add(ByteString.fromInts(i));
         assertTrue(buffer.tryReserve(0));
-        assertTrue(memory.heldBytes() > 40_000);
+        assertTrue(memory.usedBytes() > 40_000);
 
         assertTrue(buffer.take(999).isCompact());
         assertTrue(buffer.tryReserve(0));
-        assertTrue(memory.heldBytes() < 100);
+        assertTrue(memory.usedBytes() < 100);
         assertEquals(ByteString.fromInts(999), buffer.bytes());
     }
 }

@@ -154,9 +154,9 @@ class SnapshotCallTest {
                                 channel, SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance())
                         .next();
             }
-            assertTrue(replies.heldBytes() > 0);
+            assertTrue(replies.usedBytes() > 0);
             open.forEach(io.grpc.ManagedChannel::shutdownNow);
-            TestServer.await("all is given back", () -> replies.heldBytes() == 0);
+            TestServer.await("all is given back", () -> replies.usedBytes() == 0);
         }
     }
 

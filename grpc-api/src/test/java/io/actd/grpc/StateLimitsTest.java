@@ -104,7 +104,7 @@ class StateLimitsTest {
     void entriesFromAMemberWithALargerHeap_raiseTheAlarm() throws InterruptedException {
         var put = PutRequest.newBuilder().setKey(bytes(LONG.repeat(20)));
         var command = InternalRaftRequest.newBuilder()
-                .setHeader(Command.byMember(server.member().nextRequestId()))
+                .setHeader(Command.internalHeader(server.member().nextRequestId()))
                 .setPut(put);
         server.member().propose(Command.of(command.build()), outcome -> {});
         await("NOSPACE", () -> server.member().state().alarms().any(AlarmType.NOSPACE));
@@ -130,7 +130,7 @@ class StateLimitsTest {
                 AUTH_FULL,
                 firstError(Budget.AUTH, i -> grant(Permission.newBuilder().setKey(bytes(i + LONG)))));
         call("Auth/RoleDelete", AuthRoleDeleteRequest.newBuilder().setRole("role"));
-        assertEquals(0, memory.of(Budget.AUTH).heldBytes());
+        assertEquals(0, memory.of(Budget.AUTH).usedBytes());
     }
 
     @Test
@@ -167,7 +167,7 @@ class StateLimitsTest {
     private String firstError(Budget holder, IntConsumer request) {
         var error = refusal(() -> IntStream.range(0, 100).forEach(request));
         var share = memory.of(holder);
-        assertEquals(0.75, (double) share.heldBytes() / share.limitBytes(), 0.25);
+        assertEquals(0.75, (double) share.usedBytes() / share.limitBytes(), 0.25);
         return error;
     }
 

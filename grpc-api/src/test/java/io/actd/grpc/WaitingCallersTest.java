@@ -285,7 +285,7 @@ class WaitingCallersTest {
         assertTrue(calls.get(2).isQuiet());
         unlock(calls.get(0).next().getKey());
         assertEquals(TestServer.bytes("l/3"), calls.get(2).next().getKey());
-        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        TestServer.await("memory is free", () -> openCalls.usedBytes() == 0);
     }
 
     @Test
@@ -296,16 +296,16 @@ class WaitingCallersTest {
         long lease = 1;
         for (var channel : channels) {
             for (int i = 0; i < 3; i++) {
-                long before = openCalls.heldBytes();
+                long before = openCalls.usedBytes();
                 campaign(channel, ++lease, MEGABYTE);
-                TestServer.await("it waits", () -> openCalls.heldBytes() > before);
+                TestServer.await("it waits", () -> openCalls.usedBytes() > before);
             }
             assertEquals(TOO_MANY, campaign(channel, 8, MEGABYTE).status());
-            TestServer.await("its key goes", () -> keys() == 1 + openCalls.heldBytes() / MEGABYTE.size());
+            TestServer.await("its key goes", () -> keys() == 1 + openCalls.usedBytes() / MEGABYTE.size());
         }
         assertEquals(TOO_MANY, campaign(server.channel(), 9, MEGABYTE).status());
         channels.forEach(channel -> channel.shutdownNow());
-        TestServer.await("all is free", () -> openCalls.heldBytes() == 0 && keys() == 1);
+        TestServer.await("all is free", () -> openCalls.usedBytes() == 0 && keys() == 1);
     }
 
     @Test
@@ -319,22 +319,22 @@ class WaitingCallersTest {
         }
         assertEquals(TOO_MANY, observe(server.channel()).status());
         observers.forEach(ReceivedResponses::cancel);
-        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        TestServer.await("memory is free", () -> openCalls.usedBytes() == 0);
     }
 
     @Test
     void budgetIsFull_aFreeLockAndOneKeepAliveStreamAreStillServed() throws Exception {
         lease(1);
-        openCalls.take(openCalls.limitBytes());
+        openCalls.acquire(openCalls.limitBytes());
         lock(1, CallOptions.DEFAULT).next();
         assertEquals(600, keepAlive(1).next().getTTL());
         assertEquals(TOO_MANY, keepAlive(1).status());
-        openCalls.free(openCalls.limitBytes());
+        openCalls.release(openCalls.limitBytes());
         var second = keepAlive(1);
         second.next();
-        assertEquals(OpenCallBudget.STREAM_BYTES, openCalls.heldBytes());
+        assertEquals(OpenCallBudget.STREAM_BYTES, openCalls.usedBytes());
         second.cancel();
-        TestServer.await("memory is free", () -> openCalls.heldBytes() == 0);
+        TestServer.await("memory is free", () -> openCalls.usedBytes() == 0);
     }
 
     private ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(long lease) {

@@ -68,14 +68,14 @@ class WatchLimitsTest {
 
     @AfterEach
     void everythingIsReleased() throws Exception {
-        await("no memory for watches", () -> watchers.heldBytes() == 0);
+        await("no memory for watches", () -> watchers.usedBytes() == 0);
     }
 
     /** Leaves only so much of a share free while the test runs. */
     private static AutoCloseable leaveFree(MemoryBudgets.Share share, long bytes) {
         long taken = share.limitBytes() - bytes;
-        share.take(taken);
-        return () -> share.free(taken);
+        share.acquire(taken);
+        return () -> share.release(taken);
     }
 
     /** Creates watches until one is refused, and returns the refusal. */
@@ -128,11 +128,11 @@ class WatchLimitsTest {
         var requests = watch(server.channel(), responses);
         requests.onNext(create("a"));
         responses.next();
-        long before = watchers.heldBytes();
+        long before = watchers.usedBytes();
         var empty = WatchCreateRequest.newBuilder().setKey(bytes(LONG_KEY)).setRangeEnd(bytes("a"));
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(empty).build());
         assertTrue(responses.next().getCanceled());
-        assertEquals(before, watchers.heldBytes());
+        assertEquals(before, watchers.usedBytes());
         responses.cancel();
     }
 

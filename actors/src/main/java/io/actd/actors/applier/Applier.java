@@ -154,8 +154,8 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         while (!committed.isEmpty() && !isBufferFull() && !state.isCorrupt()) {
             applyBatch();
             releaseReads();
-            unflushed.hold(state.bufferedBytes());
-            if (unflushed.heldBytes() > FLUSH_BYTES) flush();
+            unflushed.setUsedBytes(state.bufferedBytes());
+            if (unflushed.usedBytes() > FLUSH_BYTES) flush();
         }
     }
 
@@ -245,7 +245,7 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
         if (next == null) return;
         long commitIndex =
                 committed.isEmpty() ? state.appliedIndex() : committed.getLast().index();
-        if (next.state().mark().index() > commitIndex) return;
+        if (next.state().snapshotMetadata().index() > commitIndex) return;
         replacement = null;
         install(next);
     }
@@ -289,9 +289,9 @@ public final class Applier extends AbstractMatchingBehavior<Applier.Command> {
                 flushed.snapshot().index(),
                 state.appliedIndex());
         flushInProgress = false;
-        unflushed.hold(state.bufferedBytes());
+        unflushed.setUsedBytes(state.bufferedBytes());
         dependencies.owner().tell(new StoreDurable(flushed.snapshot()));
-        if (unflushed.heldBytes() > FLUSH_BYTES) flush();
+        if (unflushed.usedBytes() > FLUSH_BYTES) flush();
         applyCommitted();
     }
 

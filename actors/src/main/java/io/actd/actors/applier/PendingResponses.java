@@ -57,7 +57,7 @@ public final class PendingResponses {
     /** As {@link #add(long, Reply, long, long)}, for a command that any leader may put into the log. */
     public boolean add(
             long requestId, ResponseCallback callback, long nowNanos, long heldBytes, @Nullable Command command) {
-        if (size.incrementAndGet() > limit || !memory.tryTake(heldBytes)) {
+        if (size.incrementAndGet() > limit || !memory.tryAcquire(heldBytes)) {
             size.decrementAndGet();
             return false;
         }
@@ -77,7 +77,7 @@ public final class PendingResponses {
         var pending = byRequestId.remove(requestId);
         if (pending == null) return null;
         size.decrementAndGet();
-        memory.free(pending.heldBytes);
+        memory.release(pending.heldBytes);
         return pending.callback;
     }
 

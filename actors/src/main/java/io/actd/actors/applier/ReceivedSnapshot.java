@@ -7,4 +7,4 @@ import io.actd.persistence.state.StateMachine;
  *
  * @param name name of its directory
  */
-public record ReceivedSnapshot(String name, StateMachine.Loaded state) {}
+public record ReceivedSnapshot(String name, StateMachine.LoadedStore state) {}

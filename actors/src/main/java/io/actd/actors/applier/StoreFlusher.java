@@ -55,7 +55,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     public record AfterFlush(long index, Runnable callback) implements Command {}
 
     /** The applier now uses the store of that name: close and delete the one before. */
-    public record Replaced(StateMachine.Loaded previous, String name) implements Command {}
+    public record Replaced(StateMachine.LoadedStore previous, String name) implements Command {}
 
     private enum RemoveBatch implements Command {
         INSTANCE
@@ -151,7 +151,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
     private void releaseFlushed() {
         if (waitingForFlush.isEmpty()) return;
         long flushed;
-        try (var view = state.flushed()) {
+        try (var view = state.flushedView()) {
             flushed = ConsistentIndexReader.of(view).index();
         }
         waitingForFlush.removeIf(after -> {
@@ -177,7 +177,7 @@ public final class StoreFlusher extends AbstractMatchingBehavior<StoreFlusher.Co
         beginCompaction();
     }
 
-    private void remove(StateMachine.Loaded previous, String name, Logger log) {
+    private void remove(StateMachine.LoadedStore previous, String name, Logger log) {
         try {
             previous.close();
             stores.delete(name);

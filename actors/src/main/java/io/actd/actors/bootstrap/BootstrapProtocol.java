@@ -81,7 +81,7 @@ public final class BootstrapProtocol {
     /** The history of the new cluster. */
     public synchronized Incarnation history(long nowMillis) {
         if (!isFounded()) throw new IllegalStateException("not founded yet");
-        return Incarnation.founded(proposal, nowMillis);
+        return Incarnation.bootstrapped(proposal, nowMillis);
     }
 
     /** The founders that have not answered yet. */

@@ -70,10 +70,10 @@ public final class ClusterDirectory {
         if (opened == null) return NotReady.INSTANCE;
         var member = ready == null && needsOthers(opened) ? opened : ready;
         if (member == null)
-            return new Starting(opened.clusterId(), opened.disk().history());
+            return new Starting(opened.clusterId(), opened.disk().incarnation());
         var table = member.state().members();
         var version = table.version();
-        var history = member.disk().history();
+        var history = member.disk().incarnation();
         var members = table.all();
         var disks = table.disks();
         // While the applier replaces a member, the table may list it without its disk.
@@ -84,7 +84,7 @@ public final class ClusterDirectory {
                 version == null ? "" : version.toString(),
                 members,
                 history,
-                disks(history.founders(), disks));
+                disks(history.initialDisks(), disks));
         return new Described(
                 cluster,
                 table.wasRemoved(about),
@@ -116,12 +116,13 @@ public final class ClusterDirectory {
         var table = member.state().members();
         var old = table.find(lost);
         // Founders that told each other their disks can replace one, even before all of them have told their version.
-        boolean known = !member.disk().history().founders().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
+        boolean known =
+                !member.disk().incarnation().initialDisks().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
         if (old == null || table.find(disk) != null || !known) return;
         boolean lives = member.memberId() == lost || member.connections().isConnected(lost);
         // One replacement at a time: a refused proposal would only fill the log.
         boolean another =
-                table.all().stream().anyMatch(other -> other.getID() != lost && table.isToVote(other.getID()));
+                table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
         if (lives || another) return;
         var heir = Member.newBuilder()
                 .setID(disk)

@@ -34,7 +34,7 @@ public record DuplicateBootstrapDetector(
 
     /** False if the history began with a restore or with {@code --force-new-cluster}, or if it has gained a voter. */
     public boolean isPossible() {
-        return !voters.isEmpty() && history.founders().keySet().containsAll(voters);
+        return !voters.isEmpty() && history.initialDisks().keySet().containsAll(voters);
     }
 
     /** @param response of a peer that is no member of this member's cluster */

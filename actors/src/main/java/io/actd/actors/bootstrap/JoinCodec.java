@@ -71,7 +71,7 @@ final class JoinCodec {
         return io.actd.protocol.join.History.newBuilder()
                 .setId(history.id())
                 .setSince(history.sinceMillis())
-                .putAllFounders(history.founders())
+                .putAllFounders(history.initialDisks())
                 .build();
     }
 }

@@ -397,7 +397,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /** A lost proposal is made again with the next comparison or the next look. */
     private void propose(AlarmRequest.Builder alarm) {
         var request = InternalRaftRequest.newBuilder()
-                .setHeader(io.actd.persistence.state.Command.byMember(
+                .setHeader(io.actd.persistence.state.Command.internalHeader(
                         parts.proposals().nextRequestId()))
                 .setAlarm(alarm)
                 .build();

@@ -61,7 +61,7 @@ final class StoreHasher {
         if (run != null || !possible) return;
         revision = wanted.revision();
         compactedRevision = wanted.compactedRevision();
-        run = store.hashRun(revision, compactedRevision);
+        run = store.incrementalHash(revision, compactedRevision);
     }
 
     boolean isUnderWay() {

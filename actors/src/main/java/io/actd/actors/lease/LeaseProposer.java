@@ -92,7 +92,7 @@ final class LeaseProposer {
     }
 
     private Command command(InternalRaftRequest.Builder request) {
-        var header = Command.byMember(log.nextRequestId());
+        var header = Command.internalHeader(log.nextRequestId());
         return Command.of(request.setHeader(header).build());
     }
 }

@@ -125,7 +125,7 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
         if (!published && !publishing && status.hasLeader()) publish();
         if (published && !settingVersion && status.isLeader()) decideVersion();
         if (!published || told) return;
-        if (member.state().members().isToVote(member.memberId())) {
+        if (member.state().members().isAutoPromote(member.memberId())) {
             if (!promoting && status.hasLeader()) promote();
         } else {
             told = true;

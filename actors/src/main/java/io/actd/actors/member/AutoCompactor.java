@@ -101,7 +101,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
                 .addKeyValue("revision", revision)
                 .log("starting auto {} compaction", schedule.mode());
         var request = InternalRaftRequest.newBuilder()
-                .setHeader(io.actd.persistence.state.Command.byMember(member.nextRequestId()))
+                .setHeader(io.actd.persistence.state.Command.internalHeader(member.nextRequestId()))
                 .setCompaction(CompactionRequest.newBuilder().setRevision(revision))
                 .build();
         var self = getContext().getSelf();

@@ -86,7 +86,7 @@ final class MemberActors {
         this.door = door;
         this.pending = pending;
         this.identity =
-                new PeerIdentity(files.disk().history().id(), config.self().getID());
+                new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
         var environment = parts.environment();
         var metrics = parts.metrics();
         var versions = new PeerVersions();

@@ -54,17 +54,17 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
             if (!restart) identity = identity.withLog(config.clusterId(), environment, config.walDir());
             var stores = new StoreDirectories(engine, environment, snapDir);
             var store = stores.openFor(wal.recovered());
-            backend = store.engine();
+            backend = store.backend();
             var state =
                     load(config, environment, backend, headers, wal.recovered().lastIndex());
-            long mark = wal.recovered().mark().index();
+            long mark = wal.recovered().snapshot().index();
             Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
             if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
                 // New history first: if the process ends here, the other members are ignored and the next start
                 // continues.
                 var alone = Incarnation.forced(
                         environment.random().nextLong(), environment.clock().epochMillis());
-                identity = identity.begin(alone, environment, config.walDir());
+                identity = identity.withIncarnation(alone, environment, config.walDir());
                 ForceNewCluster.of(config.self().getID(), wal.recovered(), state)
                         .write(wal);
                 wal.close();

@@ -20,17 +20,17 @@ final class MemberWalOptions {
     private static WalMetrics reportingTo(MemberMetrics metrics) {
         return new WalMetrics() {
             @Override
-            public void fsyncNanos(long nanos) {
+            public void recordFsync(long nanos) {
                 metrics.walFsync(nanos);
             }
 
             @Override
-            public void writeNanos(long nanos) {
+            public void recordWrite(long nanos) {
                 metrics.walWrite(nanos);
             }
 
             @Override
-            public void bytesWritten(long bytes) {
+            public void recordBytesWritten(long bytes) {
                 metrics.walBytes(bytes);
             }
         };

@@ -21,7 +21,7 @@ public final class NoSpaceAlarm {
     public static void logHeapFull(ReadApi member) {
         var share = member.memory().of(Budget.STATE);
         LOG.atWarn()
-                .addKeyValue("held-bytes", share.heldBytes())
+                .addKeyValue("held-bytes", share.usedBytes())
                 .addKeyValue("limit-bytes", share.limitBytes())
                 .addKeyValue("key-index-bytes", member.state().store().indexBytes())
                 .log(
@@ -32,7 +32,7 @@ public final class NoSpaceAlarm {
     /** The command that raises NOSPACE for this member; harmless if the alarm is active already. */
     public static Command of(StatusApi member, ProposalApi proposals) {
         return Command.of(InternalRaftRequest.newBuilder()
-                .setHeader(Command.byMember(proposals.nextRequestId()))
+                .setHeader(Command.internalHeader(proposals.nextRequestId()))
                 .setAlarm(AlarmRequest.newBuilder()
                         .setAction(AlarmRequest.AlarmAction.ACTIVATE)
                         .setMemberID(member.memberId())

@@ -97,7 +97,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
             getContext().getLog().info("there is space again; writes are back once the NOSPACE alarm is disarmed");
         }
         var state = member.memory().of(Budget.STATE);
-        boolean heapFull = state.heldBytes() > state.limitBytes();
+        boolean heapFull = state.usedBytes() > state.limitBytes();
         if ((isShort || heapFull) && !raising && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
             raise();

@@ -74,7 +74,7 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
         if (!fits || heldMessages.get() >= maxMessages) return false;
         heldMessages.incrementAndGet();
         heldBytes.addAndGet(bytes);
-        memory.take(bytes);
+        memory.acquire(bytes);
         waiting.add(new Queued(message, envelope));
         flush();
         return true;
@@ -106,6 +106,6 @@ abstract sealed class PeerChannel permits StreamChannel, PipelineChannel {
     private void release(int bytes) {
         heldMessages.decrementAndGet();
         heldBytes.addAndGet(-bytes);
-        memory.free(bytes);
+        memory.release(bytes);
     }
 }

@@ -108,7 +108,7 @@ final class CommitNotifier {
 
     private void startTimer() {
         timerRunning = true;
-        clock.after(DELAY, onDue);
+        clock.schedule(DELAY, onDue);
     }
 
     private void sendNow(PeerState peer, Message.AppendEntries append) {

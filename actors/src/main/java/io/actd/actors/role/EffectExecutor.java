@@ -412,7 +412,7 @@ final class EffectExecutor {
 
     private void onTick() {
         if (!pace.acceptTick()) return;
-        logInMemory.hold(raft().logBytes());
+        logInMemory.setUsedBytes(raft().logBytes());
         batcher.tick();
         passedOn.tick(status, nanoTime());
         for (int ticks = 1 + initialTickAdvance.ticksToSkip(status, raft().membership()); ticks > 0; ticks--)

@@ -35,7 +35,7 @@ final class IncomingSnapshot {
     /** Returns the received store, open. The caller must close it. */
     Backend takeBackend() {
         closed = true;
-        return restorer.handOver();
+        return restorer.takeBackend();
     }
 
     void close() {

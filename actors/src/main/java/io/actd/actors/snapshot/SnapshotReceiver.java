@@ -166,7 +166,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
         dependencies.metrics().onReceiveStarted(first.from());
         try {
             if (complete != null && complete.metadata().index() == first.mark().index()) removeComplete();
-            var restorer = dependencies.stores().build(dependencies.self().clusterId(), first.mark());
+            var restorer = dependencies.stores().newRestorer(dependencies.self().clusterId(), first.mark());
             current = new IncomingSnapshot(first.from(), first.transferId(), first.mark(), restorer, now());
             log(Level.INFO, first.mark(), "receiving database snapshot");
             accept(current, first);
@@ -251,7 +251,7 @@ public final class SnapshotReceiver extends AbstractMatchingBehavior<SnapshotRec
                     .state()
                     .load(new BufferedBackend(
                             backend, dependencies.environment().failpoints()));
-            if (loaded.mark().id().equals(metadata.id()))
+            if (loaded.snapshotMetadata().id().equals(metadata.id()))
                 return new ReceivedSnapshot(StoreDirectories.nameOf(metadata.index()), loaded);
             loaded.close();
         } catch (UncheckedIOException e) {

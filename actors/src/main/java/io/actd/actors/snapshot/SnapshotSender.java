@@ -154,11 +154,11 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
         return this;
     }
 
-    private void send(SnapshotEncoder.Slice encoded, long now) {
+    private void send(SnapshotEncoder.Chunk encoded, long now) {
         allRead = encoded.last();
         var bytes = UnsafeByteOperations.unsafeWrap(encoded.bytes());
         var chunk = new SnapshotChunk(
-                source.self().memberId(), peer, transferId, encoder.mark(), nextSeq++, encoded.last(), bytes);
+                source.self().memberId(), peer, transferId, encoder.metadata(), nextSeq++, encoded.last(), bytes);
         unacknowledged.add(chunk);
         lastSendNanos = now;
         source.peers().send(chunk);
@@ -204,7 +204,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
 
     private Behavior<Command> reportAndStop(boolean success) {
         delivered = success;
-        owner.tell(new Finished(peer, transferId, encoder.mark(), delivered));
+        owner.tell(new Finished(peer, transferId, encoder.metadata(), delivered));
         return Behaviors.stopped();
     }
 
@@ -213,7 +213,7 @@ public final class SnapshotSender extends AbstractMatchingBehavior<SnapshotSende
                 .getLog()
                 .atInfo()
                 .addKeyValue("remote-peer-id", Long.toHexString(peer))
-                .addKeyValue("snapshot-index", encoder.mark().index())
+                .addKeyValue("snapshot-index", encoder.metadata().index())
                 .addKeyValue("chunks", nextSeq)
                 .addKeyValue("took", Duration.ofNanos(now() - startNanos));
         (error.isEmpty() ? line : line.addKeyValue("error", error)).log(message);

@@ -31,7 +31,7 @@ public record SnapshotSettings(
     private static final double MAX_RAMP_UP_FRACTION = 1.0 / 6;
 
     public static final SnapshotSettings DEFAULTS = new SnapshotSettings(
-            SnapshotEncoder.SLICE_BYTES,
+            SnapshotEncoder.CHUNK_BYTES,
             4,
             24L << 20,
             Duration.ofSeconds(45),

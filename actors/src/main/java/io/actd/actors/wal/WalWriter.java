@@ -118,7 +118,7 @@ public final class WalWriter extends EventSourcedBehavior<WalWriter.Append, WalB
                 entries.add(entry);
             }
             if (batch.hardState() != null) hardState = batch.hardState();
-            if (batch.mark() != null) snapshot = batch.mark();
+            if (batch.snapshot() != null) snapshot = batch.snapshot();
             return this;
         }
 

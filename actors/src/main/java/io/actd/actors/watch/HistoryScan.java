@@ -41,7 +41,7 @@ record HistoryScan(List<Part> parts, int maxRevisions, long maxBytes) {
         var ranges = new KeyRangeMap<Part>();
         for (var part : parts) ranges.computeIfAbsent(part.spec().range(), () -> part);
         var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, maxBytes);
-        if (page.refusal() != null) return new Result(to, true, store.compactedRevision(), List.of());
+        if (page.error() != null) return new Result(to, true, store.compactedRevision(), List.of());
         var selected = new ArrayList<Selected>(parts.size());
         long room = maxBytes;
         for (var part : parts) {

@@ -23,7 +23,7 @@ final class LiveEventBuffer {
         watch.held.add(delivery);
         count++;
         bytes += size;
-        settings.waiting().take(size);
+        settings.waiting().acquire(size);
         return true;
     }
 
@@ -38,14 +38,14 @@ final class LiveEventBuffer {
         count -= taken.size();
         for (var delivery : taken) {
             bytes -= heapBytes(delivery);
-            settings.waiting().free(heapBytes(delivery));
+            settings.waiting().release(heapBytes(delivery));
         }
         return taken;
     }
 
     /** The stream has ended. */
     void close() {
-        settings.waiting().free(bytes);
+        settings.waiting().release(bytes);
         bytes = 0;
     }
 }

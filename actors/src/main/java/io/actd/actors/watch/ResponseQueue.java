@@ -42,7 +42,7 @@ final class ResponseQueue {
         queue.add(answer);
         long size = answer.getSerializedSize() + (answer.getEventsCount() + 1L) * RevisionEvents.EVENT_OVERHEAD_BYTES;
         bytes += size;
-        settings.waiting().take(size);
+        settings.waiting().acquire(size);
     }
 
     /** Adds one answer with events, in pieces if it is large and its client can put them together (spec W-18). */
@@ -75,13 +75,13 @@ final class ResponseQueue {
     /** The outlet took the last batch. */
     void delivered() {
         busy = false;
-        settings.waiting().free(deliveringBytes);
+        settings.waiting().release(deliveringBytes);
         deliveringBytes = 0;
     }
 
     /** The stream has ended, and its outlet with it. */
     void close() {
-        settings.waiting().free(bytes + deliveringBytes);
+        settings.waiting().release(bytes + deliveringBytes);
     }
 
     /** Hands everything queued to the outlet if it is free. */

@@ -65,7 +65,7 @@ final class UnsyncedWatchers {
         }
         reading = together;
         pageBytes = settings.fair(settings.pageBytes());
-        settings.waiting().take(pageBytes);
+        settings.waiting().acquire(pageBytes);
         return new HistoryScan(List.copyOf(parts), settings.pageRevisions(), pageBytes);
     }
 
@@ -91,7 +91,7 @@ final class UnsyncedWatchers {
 
     /** Returns the memory for the page that is being read, if there is one. */
     void releasePage() {
-        settings.waiting().free(pageBytes);
+        settings.waiting().release(pageBytes);
         pageBytes = 0;
     }
 }

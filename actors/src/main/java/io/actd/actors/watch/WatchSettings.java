@@ -42,7 +42,7 @@ public record WatchSettings(
 
     /** A stream's limit in bytes at this moment. It falls as {@link #waiting} fills up. */
     long fair(long bytes) {
-        long held = waiting.heldBytes();
+        long held = waiting.usedBytes();
         long limit = waiting.limitBytes();
         long share = held < limit / 2 ? limit / 4 : held < limit ? limit / 256 : 0;
         return Math.min(bytes, Math.max(share, MIN_BYTES));

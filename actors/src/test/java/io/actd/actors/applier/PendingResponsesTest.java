@@ -39,7 +39,7 @@ class PendingResponsesTest {
         assertTrue(add(3, 400));
         pending.complete(1, DONE);
         assertTrue(add(4, 600));
-        assertEquals(1000, memory.of(Budget.PROPOSALS).heldBytes());
+        assertEquals(1000, memory.of(Budget.PROPOSALS).usedBytes());
         assertEquals(2, pending.size());
     }
 
@@ -47,7 +47,7 @@ class PendingResponsesTest {
     void requestLimitReached_rejectsWithoutReservingMemory() {
         for (int i = 1; i <= 5; i++) assertTrue(add(i, 1));
         assertFalse(add(6, 1));
-        assertEquals(5, memory.of(Budget.PROPOSALS).heldBytes());
+        assertEquals(5, memory.of(Budget.PROPOSALS).usedBytes());
     }
 
     @Test
@@ -56,7 +56,7 @@ class PendingResponsesTest {
         add(2, 300);
         pending.disableRetriesUpTo(9);
         assertEquals(2, pending.expire(1, sinceNanos -> EtcdError.TIMEOUT));
-        assertEquals(0, memory.of(Budget.PROPOSALS).heldBytes());
+        assertEquals(0, memory.of(Budget.PROPOSALS).usedBytes());
     }
 
     @Test

@@ -76,7 +76,7 @@ class SnapshotInstallTest {
     @BeforeEach
     void start() {
         stores = new StoreDirectories(BackendFactory.NATIVE, environment, snap);
-        state = state(new BufferedBackend(stores.open("db").engine(), environment.failpoints()));
+        state = state(new BufferedBackend(stores.open("db").backend(), environment.failpoints()));
         var pacing = new StoreFlusher.CompactionPacing(100, Duration.ofMillis(1));
         var files = new StoreFlusher.Storage(state, stores, "db");
         var flusher = kit.spawn(
@@ -136,16 +136,16 @@ class SnapshotInstallTest {
         var flush = leader.beginFlush();
         if (flush != null) flush.run();
         try (var encoder = SnapshotEncoder.of(leader, 9)) {
-            try (var restorer = stores.build(9, encoder.mark())) {
-                SnapshotEncoder.Slice chunk;
+            try (var restorer = stores.newRestorer(9, encoder.metadata())) {
+                SnapshotEncoder.Chunk chunk;
                 do {
                     chunk = encoder.next();
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
                 } while (!chunk.last());
             }
-            var store = stores.open(StoreDirectories.nameOf(encoder.mark().index()));
+            var store = stores.open(StoreDirectories.nameOf(encoder.metadata().index()));
             return new ReceivedSnapshot(
-                    store.name(), state.load(new BufferedBackend(store.engine(), environment.failpoints())));
+                    store.name(), state.load(new BufferedBackend(store.backend(), environment.failpoints())));
         }
     }
 
@@ -206,7 +206,7 @@ class SnapshotInstallTest {
     void cursorOpenDuringInstall_keepsOldStoreUntilClosed() {
         write(100);
         applyTo(20);
-        try (var view = state.flushed();
+        try (var view = state.flushedView();
                 var records = view.scan(Bucket.KEY, new byte[0], null)) {
             applier.tell(new Applier.Install(received()));
             awaitApplied(100);

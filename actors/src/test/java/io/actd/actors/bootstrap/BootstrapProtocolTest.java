@@ -50,7 +50,7 @@ class BootstrapProtocolTest {
             for (var asking : members) for (var other : members) if (asking != other) ask(asking, other);
         assertEquals(1, members.stream().map(m -> m.history(0)).distinct().count());
         assertEquals(
-                Map.of(1L, 11L, 2L, 12L, 3L, 13L), members.getFirst().history(0).founders());
+                Map.of(1L, 11L, 2L, 12L, 3L, 13L), members.getFirst().history(0).initialDisks());
     }
 
     @Test
@@ -111,7 +111,7 @@ class BootstrapProtocolTest {
             }
             for (int k = 0; k < 3; k++)
                 if (machines[k].isFounded() && random.nextInt(3) == 0)
-                    written.put(k, machines[k].history(0).founders());
+                    written.put(k, machines[k].history(0).initialDisks());
             assertTrue(Set.copyOf(written.values()).size() <= 1, written::toString);
         }
         return written.isEmpty() ? 0 : 1;

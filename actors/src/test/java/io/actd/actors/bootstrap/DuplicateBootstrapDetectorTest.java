@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class DuplicateBootstrapDetectorTest {
     private static final String URL = "http://a:2380";
 
-    private Incarnation own = Incarnation.founded(Map.of(1L, 11L), 2_000);
+    private Incarnation own = Incarnation.bootstrapped(Map.of(1L, 11L), 2_000);
     private Set<Long> voters = Set.of(1L);
     private Duration age = Duration.ofSeconds(5);
     private long otherClusterId = 7;
-    private Incarnation other = Incarnation.founded(Map.of(1L, 10L), 1_000);
+    private Incarnation other = Incarnation.bootstrapped(Map.of(1L, 10L), 1_000);
     private String urlInOther = URL;
     private long diskInOther = 10;
     private boolean hasLeader = true;

@@ -101,7 +101,7 @@ class IncarnationModelTest {
             this.random = new Random(seed);
             this.without = without;
             this.found = found;
-            var original = new Cluster(Incarnation.founded(Map.of(0L, -1L), 0), seed % 2 == 0 ? 3 : 5);
+            var original = new Cluster(Incarnation.bootstrapped(Map.of(0L, -1L), 0), seed % 2 == 0 ? 3 : 5);
             for (int i = 0; i < original.size; i++) machines.add(new Machine(i, original));
             this.first = machines.getFirst();
         }
@@ -156,7 +156,7 @@ class IncarnationModelTest {
             machine.startedSeconds = nowSeconds;
             forgetPeers(machine);
             if (machine == first && machine.cluster == null) {
-                machine.cluster = new Cluster(Incarnation.founded(Map.of(0L, nowSeconds), nowSeconds * 1000), 1);
+                machine.cluster = new Cluster(Incarnation.bootstrapped(Map.of(0L, nowSeconds), nowSeconds * 1000), 1);
             }
         }
 

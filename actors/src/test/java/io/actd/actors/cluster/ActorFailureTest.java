@@ -33,7 +33,7 @@ class ActorFailureTest {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.FailpointException(name);
             });
             cluster.all().forEach(TestMember::start);
             ok(member.grant(7, 60));
@@ -58,7 +58,7 @@ class ActorFailureTest {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.Reached(name);
+                if (failures.incrementAndGet() <= FAILURES) throw new FailpointSchedule.FailpointException(name);
             });
             cluster.all().forEach(TestMember::start);
             cluster.all().forEach(each -> ok(each.put("k", "by " + each)));
@@ -87,7 +87,7 @@ class ActorFailureTest {
             var member = cluster.member(1);
             var now = new AtomicBoolean();
             member.failpoints.arm("actor-" + actor, name -> {
-                if (now.get()) throw new FailpointSchedule.Broken(name);
+                if (now.get()) throw new FailpointSchedule.FailpointError(name);
             });
             cluster.all().forEach(TestMember::start);
             var api = member.api();

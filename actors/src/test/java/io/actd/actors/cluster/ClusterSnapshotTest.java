@@ -11,7 +11,7 @@ import io.actd.actors.peer.PeerMessage.SnapshotAck;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
 import io.actd.persistence.snapshot.SnapshotFailpoints;
 import io.actd.persistence.testkit.FailpointSchedule;
-import io.actd.persistence.testkit.FailpointSchedule.Reached;
+import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.persistence.wal.WalFailpoints;
 import io.actd.protocol.Outcome;
 import io.actd.protocol.ServerVersion;
@@ -132,7 +132,7 @@ class ClusterSnapshotTest {
             var failures = new AtomicInteger();
             for (var member : cluster.all()) {
                 member.failpoints.arm("actor-snapshot-sender", name -> {
-                    if (failures.incrementAndGet() <= 3) throw new FailpointSchedule.Reached(name);
+                    if (failures.incrementAndGet() <= 3) throw new FailpointSchedule.FailpointException(name);
                 });
                 member.start();
             }
@@ -174,7 +174,7 @@ class ClusterSnapshotTest {
             sendHalf(cluster, follower);
             // A process that dies removes no files.
             follower.failpoints.arm(SnapshotFailpoints.BEFORE_DELETE, name -> {
-                throw new Reached(name);
+                throw new FailpointException(name);
             });
             follower.kill();
             assertEquals(2, follower.stores().size());
@@ -198,7 +198,7 @@ class ClusterSnapshotTest {
                 SnapshotFailpoints.BEFORE_COMPLETE,
                 SnapshotFailpoints.AFTER_COMPLETE,
                 WalFailpoints.AFTER_WRITE,
-                WalFailpoints.AFTER_MARK,
+                WalFailpoints.AFTER_SNAPSHOT,
                 SnapshotFailpoints.BEFORE_DELETE
             })
     @Tag("soak")
@@ -212,7 +212,7 @@ class ClusterSnapshotTest {
             Runnable arm = () -> follower.failpoints.arm(failpoint, name -> {
                 if (left.getAndDecrement() > 0) return;
                 died.set(true);
-                throw new Reached(name);
+                throw new FailpointException(name);
             });
             // The log is written all the time, but this test needs the writes after the copy has arrived.
             boolean ofTheLog = WalFailpoints.ALL.contains(failpoint);

@@ -65,7 +65,7 @@ class LargeValuesTest {
             answers.forEach(TestMember::ok);
             leader.awaitShortLog();
             var log = leader.api().memory().of(Budget.LOG);
-            TestCluster.await("a log of few bytes", () -> log.heldBytes() <= log.limitBytes());
+            TestCluster.await("a log of few bytes", () -> log.usedBytes() <= log.limitBytes());
             cluster.network.heal();
             assertEquals(VALUE, away.valueOf("k" + (PUTS - 1)));
         }

@@ -129,7 +129,7 @@ class LostDiskTest {
             var walDir = dir.resolve("m" + LOST).resolve("member").resolve("wal");
             var environment =
                     new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
-            DiskIdentity.of(environment, walDir).begin(Incarnation.forced(5, 0), environment, walDir);
+            DiskIdentity.of(environment, walDir).withIncarnation(Incarnation.forced(5, 0), environment, walDir);
             ok(cluster.leaderAmong(cluster.without(stranger)).put("later", "v"));
             stranger.start();
             TestCluster.await("refused", () -> stranger.work.count("receive failed") > 5);

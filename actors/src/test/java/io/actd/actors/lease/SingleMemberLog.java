@@ -295,7 +295,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
 
     @Override
     public DiskIdentity disk() {
-        return new DiskIdentity(1, true, Incarnation.unnamed(CLUSTER));
+        return new DiskIdentity(1, true, Incarnation.legacy(CLUSTER));
     }
 
     @Override

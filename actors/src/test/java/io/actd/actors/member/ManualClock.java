@@ -30,7 +30,7 @@ public final class ManualClock implements Clock {
 
     /** Runs nothing by itself; see {@link #runDue}. */
     @Override
-    public void after(Duration delay, Runnable task) {
+    public void schedule(Duration delay, Runnable task) {
         alarms.add(new Alarm(nanos.get() + delay.toNanos(), task));
     }
 

@@ -66,7 +66,7 @@ class TcpNetworkTest {
                 .forEach(sent::add);
         sent.forEach(one.transport::send);
         for (var message : sent) assertEquals(message, two.receive());
-        one.await(() -> one.toPeers.heldBytes() == 0);
+        one.await(() -> one.toPeers.usedBytes() == 0);
 
         one.transport.send(new PeerMessage.Leaving(1, 2));
         one.close();
@@ -168,7 +168,7 @@ class TcpNetworkTest {
         for (int i = 0; i < 2000; i++) one.transport.send(heartbeat(1, 2, i));
         one.await(() -> one.unsent.contains(heartbeat(1, 2, 1999)));
         assertTrue(one.unsent.contains(append));
-        assertTrue(one.toPeers.heldBytes() <= one.toPeers.limitBytes() / 2 + (64 << 10));
+        assertTrue(one.toPeers.usedBytes() <= one.toPeers.limitBytes() / 2 + (64 << 10));
         proxy.unmute();
         var first = two.receive();
         while (first.equals(append)) first = two.receive();

@@ -64,7 +64,7 @@ class SnapshotInstallerTest {
         assertEquals(metadata(100), asked());
         var store = store(metadata(100));
         assertNull(installer.onOpenResponse(new SnapshotReceiver.Opened(metadata(100), store)));
-        assertEquals(metadata(100), writer.receiveMessage().batch().mark());
+        assertEquals(metadata(100), writer.receiveMessage().batch().snapshot());
         assertTrue(applier.getAllReceived().isEmpty());
         assertEquals(
                 new Event.SnapshotInstalled(metadata(100)),

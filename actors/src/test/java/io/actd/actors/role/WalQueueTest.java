@@ -76,7 +76,7 @@ class WalQueueTest {
         assertNull(queue.onPersisted(2).restart());
         var restart = written();
         assertEquals(List.of(), restart.entries());
-        assertEquals(SNAPSHOT, restart.mark());
+        assertEquals(SNAPSHOT, restart.snapshot());
         assertEquals(new HardState(3, 1, 100), restart.hardState());
         assertEquals(SNAPSHOT, queue.onPersisted(3).restart());
         assertEquals(2, written().entries().size());

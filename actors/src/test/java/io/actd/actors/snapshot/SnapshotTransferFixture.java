@@ -144,7 +144,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     SnapshotTransferFixture(SnapshotSettings settings) throws IOException {
         this.settings = settings;
         disk.createDirectories(SNAP);
-        follower = state(stores.open("db").engine());
+        follower = state(stores.open("db").backend());
         owner = kit.spawn(owner());
         receiver = kit.spawn(receiving(), SnapshotReceiver.dispatcher());
     }
@@ -218,7 +218,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
     SnapshotMetadata write(int puts) {
         for (int i = 0; i < puts; i++) put(leader);
         flush(leader);
-        return leader.mark();
+        return leader.snapshotMetadata();
     }
 
     /** The follower applies the same puts as the leader. */
@@ -272,7 +272,7 @@ final class SnapshotTransferFixture implements AutoCloseable {
                 assertInstanceOf(SnapshotReceiver.Opened.class, open(metadata)).snapshot();
         follower.install(store.state()).close();
         stores.delete("db");
-        assertEquals(metadata, follower.mark());
+        assertEquals(metadata, follower.snapshotMetadata());
         assertEquals(leader.store().revision(), follower.store().revision());
         assertEquals(leader.store().hashKv(0), follower.store().hashKv(0));
     }

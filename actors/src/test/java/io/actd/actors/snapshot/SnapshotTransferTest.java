@@ -302,7 +302,7 @@ class SnapshotTransferTest {
             fixture.begin();
             assertTrue(fixture.awaitFinished().delivered());
             fixture.catchUp();
-            assertEquals(metadata, fixture.follower.mark());
+            assertEquals(metadata, fixture.follower.snapshotMetadata());
             fixture.kit.createTestProbe().awaitAssert(Duration.ofSeconds(10), () -> {
                 assertEquals(List.of("db"), fixture.directories());
                 return null;

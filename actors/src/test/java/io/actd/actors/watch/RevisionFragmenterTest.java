@@ -31,7 +31,7 @@ class RevisionFragmenterTest {
     @AfterEach
     void close() {
         client.close();
-        environment.await(() -> settings.waiting().heldBytes() == 0);
+        environment.await(() -> settings.waiting().usedBytes() == 0);
         environment.close();
     }
 

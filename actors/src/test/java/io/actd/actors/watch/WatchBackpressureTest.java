@@ -99,7 +99,7 @@ class WatchBackpressureTest {
             // Beyond the limit, each stream may still hold 4 KiB in a batch and in the queue behind it.
             long most = tight.waiting().limitBytes() + 40 * 2 * 4096;
             assertTrue(
-                    tight.waiting().heldBytes() <= most, () -> tight.waiting().heldBytes() + " of " + most);
+                    tight.waiting().usedBytes() <= most, () -> tight.waiting().usedBytes() + " of " + most);
             for (var client : slow) {
                 client.startReading();
                 assertExactly(2, 301, client.eventsUpTo(301));
@@ -107,7 +107,7 @@ class WatchBackpressureTest {
             }
             quick.close();
             full.awaitCensus(0, 0, 0);
-            full.await(() -> tight.waiting().heldBytes() == 0);
+            full.await(() -> tight.waiting().usedBytes() == 0);
         }
     }
 

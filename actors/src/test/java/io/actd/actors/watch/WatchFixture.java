@@ -137,8 +137,8 @@ final class WatchFixture implements AutoCloseable {
         var txn = store.write();
         changes.accept(txn);
         var events = List.copyOf(txn.events());
-        long revision = txn.end();
-        if (txn.changed())
+        long revision = txn.commit();
+        if (txn.hasChanges())
             unpublished.add(events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events));
         if (publishing) publish();
         return revision;
@@ -148,7 +148,7 @@ final class WatchFixture implements AutoCloseable {
     long writeOmitted(Consumer<WriteTxn> changes) {
         var txn = store.write();
         changes.accept(txn);
-        long revision = txn.end();
+        long revision = txn.commit();
         unpublished.add(RevisionEvents.omitted(revision));
         if (publishing) publish();
         return revision;

@@ -114,22 +114,24 @@ final class BackupVerifier {
             store.file()
                     .read(
                             "meta",
-                            (key, value) -> revision[0] = Math.max(revision[0], RevisionRecords.compacted(key, value)));
+                            (key, value) ->
+                                    revision[0] = Math.max(revision[0], RevisionRecords.compactedRevision(key, value)));
         }
         return revision[0];
     }
 
-    private static void play(BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.Consumer rows)
+    private static void play(BackupSeries series, SavedSnapshot snapshot, long to, RevisionRecords.RecordConsumer rows)
             throws IOException {
         try (var store = StoreFile.open(snapshot.path())) {
-            store.file().read("key", rows::row);
+            store.file().read("key", rows::accept);
         }
         if (snapshot.revision() == to) return;
         try (var changes = series.changesBehind(snapshot.revision())) {
             boolean more = true;
             while (more && changes.revisions().whole() < to) {
                 more = changes.next((change, sub) -> {
-                    if (change.getKv().getModRevision() > snapshot.revision()) RevisionRecords.tell(change, sub, rows);
+                    if (change.getKv().getModRevision() > snapshot.revision())
+                        RevisionRecords.encode(change, sub, rows);
                 });
             }
         }

@@ -55,7 +55,7 @@ record ChangeReplayer(RestorePoint target) implements Restorer.Later {
                 boolean more = changes.next((change, sub) -> {
                     long revision = change.getKv().getModRevision();
                     if (revision <= from || revision > target.revision()) return;
-                    RevisionRecords.tell(change, sub, (key, value) -> store.put(Bucket.KEY, key, value));
+                    RevisionRecords.encode(change, sub, (key, value) -> store.put(Bucket.KEY, key, value));
                 });
                 if (!more) throw CommandException.error("the backup ends before revision " + target.revision());
                 var message = changes.message();

@@ -88,10 +88,10 @@ final class DataDirBuilder implements AutoCloseable {
     record Log(WalMetadata owner, HardState hardState, List<Entry> entries) {
         /** The entries of {@code log} behind the applied index. */
         static Log behind(long appliedIndex, WalRecovery log) {
-            long from = appliedIndex - log.mark().index();
+            long from = appliedIndex - log.snapshot().index();
             if (from < 0 || appliedIndex > log.lastIndex()) {
                 throw CommandException.error("the store ends at entry " + appliedIndex + " and the log goes from entry "
-                        + (log.mark().index() + 1) + " to " + log.lastIndex() + ": they do not belong together");
+                        + (log.snapshot().index() + 1) + " to " + log.lastIndex() + ": they do not belong together");
             }
             var rest = log.entries().subList((int) from, log.entries().size());
             return new Log(log.metadata(), log.hardState(), rest);
@@ -107,8 +107,9 @@ final class DataDirBuilder implements AutoCloseable {
     void finish(SnapshotMetadata mark, Log log, @Nullable Incarnation history) throws IOException {
         var disk = ENVIRONMENT.disk();
         var newWal = walDir == null ? aside.resolve("member").resolve("wal") : beside(walDir);
-        var identity =
-                history == null ? null : DiskIdentity.of(ENVIRONMENT, newWal).begin(history, ENVIRONMENT, newWal);
+        var identity = history == null
+                ? null
+                : DiskIdentity.of(ENVIRONMENT, newWal).withIncarnation(history, ENVIRONMENT, newWal);
         try (var wal = Wal.create(ENVIRONMENT, newWal, log.owner(), WalOptions.DEFAULTS)) {
             var before = log.hardState();
             long term = Math.max(before.currentTerm(), mark.term());

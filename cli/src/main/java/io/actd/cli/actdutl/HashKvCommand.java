@@ -54,11 +54,11 @@ final class HashKvCommand implements Runnable {
             store.file()
                     .read(
                             "meta",
-                            (key, value) ->
-                                    compacted[0] = Math.max(compacted[0], RevisionRecords.compacted(key, value)));
-            var result = RevisionRecords.hashKv(rows -> store.file().read("key", rows::row), compacted[0], revision);
-            if (result.refusal() != null) {
-                throw CommandException.error(result.refusal().text().replace("etcdserver: ", ""));
+                            (key, value) -> compacted[0] =
+                                    Math.max(compacted[0], RevisionRecords.compactedRevision(key, value)));
+            var result = RevisionRecords.hashKv(rows -> store.file().read("key", rows::accept), compacted[0], revision);
+            if (result.error() != null) {
+                throw CommandException.error(result.error().text().replace("etcdserver: ", ""));
             }
             return result;
         }

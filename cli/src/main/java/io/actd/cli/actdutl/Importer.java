@@ -39,7 +39,7 @@ record Importer(Path dataDir, @Nullable Path walDir) {
             }
             // If etcd runs, its log may have grown since the first read. That does no harm.
             var log = log(wal);
-            if (log.mark().index() > mark.index()) throw written();
+            if (log.snapshot().index() > mark.index()) throw written();
             created.finish(mark, DataDirBuilder.Log.behind(mark.index(), log), null);
             return mark.index();
         }
@@ -62,8 +62,8 @@ record Importer(Path dataDir, @Nullable Path walDir) {
     private Path store(WalRecovery log) throws IOException {
         var snap = dataDir.resolve("member").resolve("snap");
         var own = snap.resolve("db");
-        var received = snap.resolve("%016x.snap.db".formatted(log.mark().index()));
-        return Files.exists(received) && appliedIndex(own) < log.mark().index() ? received : own;
+        var received = snap.resolve("%016x.snap.db".formatted(log.snapshot().index()));
+        return Files.exists(received) && appliedIndex(own) < log.snapshot().index() ? received : own;
     }
 
     private static long appliedIndex(Path db) throws IOException {

@@ -49,13 +49,13 @@ record InitialMembers(long self, long clusterId, List<Member> members) {
         }
         var members = new ArrayList<Member>();
         urls.forEach((who, its) -> members.add(Member.newBuilder()
-                .setID(MemberIds.founding(its, token))
+                .setID(MemberIds.initial(its, token))
                 .setName(who)
                 .addAllPeerURLs(its)
                 .build()));
         members.sort((a, b) -> Long.compareUnsigned(a.getID(), b.getID()));
         return new InitialMembers(
-                MemberIds.founding(own, token),
+                MemberIds.initial(own, token),
                 MemberIds.cluster(members.stream().map(Member::getID).toList()),
                 members);
     }

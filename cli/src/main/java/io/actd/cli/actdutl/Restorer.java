@@ -67,7 +67,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
             revision[0] = later.addTo(store, revision[0]);
             if (bumpRevision > 0) {
                 revision[0] += bumpRevision;
-                RevisionRecords.raise(revision[0], store::put);
+                RevisionRecords.bumpRevision(revision[0], store::put);
             }
             addFounders(store);
             var mark = store.finish();
@@ -95,7 +95,7 @@ record Restorer(Path file, boolean check, long bumpRevision, InitialMembers foun
     /** The revision that the store has at least reached, according to this row; 0 or less if the row has none. */
     static long revision(Bucket bucket, byte[] key, byte[] value) {
         if (bucket == Bucket.KEY) return RevisionRecords.main(key);
-        return bucket == Bucket.META ? RevisionRecords.compacted(key, value) : 0;
+        return bucket == Bucket.META ? RevisionRecords.compactedRevision(key, value) : 0;
     }
 
     private static boolean isOld(Bucket bucket, byte[] key) {

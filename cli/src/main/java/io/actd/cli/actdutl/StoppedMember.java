@@ -40,7 +40,7 @@ record StoppedMember(Path dataDir, @Nullable Path walDir) {
         try {
             return new StoreDirectories(BackendFactory.NATIVE, DataDirBuilder.ENVIRONMENT, snap)
                     .openFor(log)
-                    .engine();
+                    .backend();
         } catch (UncheckedIOException e) {
             throw CommandException.error(e.getMessage() + ": if the member runs, stop it first, or use actdctl");
         }

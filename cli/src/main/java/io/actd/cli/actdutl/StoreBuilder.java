@@ -25,7 +25,7 @@ final class StoreBuilder implements AutoCloseable {
     StoreBuilder(Path snapDir) throws IOException {
         var directory = snapDir.resolve("db");
         DataDirBuilder.ENVIRONMENT.disk().createDirectories(directory);
-        this.engine = BackendFactory.FILLED_ALONE.open(directory, DataDirBuilder.ENVIRONMENT);
+        this.engine = BackendFactory.BULK_LOAD.open(directory, DataDirBuilder.ENVIRONMENT);
     }
 
     void put(Bucket bucket, byte[] key, byte[] value) {

@@ -133,8 +133,8 @@ class ActdutlTest {
         var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), walDir);
         assertEquals(founders.self(), log.metadata().memberId());
         assertEquals(founders.clusterId(), log.metadata().clusterId());
-        assertEquals(2, log.mark().index());
-        assertEquals(2, log.mark().membership().voters().size());
+        assertEquals(2, log.snapshot().index());
+        assertEquals(2, log.snapshot().membership().voters().size());
         assertTrue(DiskIdentity.of(DataDirBuilder.ENVIRONMENT, walDir).used());
         var restored = MarkerFile.RESTORED
                 .read(DataDirBuilder.ENVIRONMENT.disk(), directory.resolve("new"))
@@ -144,7 +144,7 @@ class ActdutlTest {
         try (var engine = BackendFactory.NATIVE.open(
                         directory.resolve("new/member/snap/db"), DataDirBuilder.ENVIRONMENT);
                 var view = engine.view()) {
-            assertEquals(log.mark(), ConsistentIndexReader.of(view));
+            assertEquals(log.snapshot(), ConsistentIndexReader.of(view));
         }
     }
 
@@ -201,7 +201,7 @@ class ActdutlTest {
     void logElsewhere_isMadeThere() {
         assertEquals(0, restore("--wal-dir", directory.resolve("log")).exitCode);
         var log = Wal.read(DataDirBuilder.ENVIRONMENT.disk(), directory.resolve("log"));
-        assertEquals(1, log.mark().index());
+        assertEquals(1, log.snapshot().index());
     }
 
     @Test

@@ -33,12 +33,12 @@ public final class AccessControl {
     /** The identity of the caller; null if its token is not valid here and now (spec A-19). */
     public @Nullable AuthInfo who(Caller caller) {
         var auth = member.state().auth();
-        if (!auth.enabled()) return AuthInfo.NOBODY;
+        if (!auth.enabled()) return AuthInfo.ANONYMOUS;
         var token = caller.token();
         if (token != null) return who(token, auth);
         var tls = caller.tls();
         var name = config.certificates() && tls != null ? CommonName.of(tls) : null;
-        return name == null ? AuthInfo.NOBODY : new AuthInfo(name, auth.revision());
+        return name == null ? AuthInfo.ANONYMOUS : new AuthInfo(name, auth.revision());
     }
 
     private @Nullable AuthInfo who(String token, AuthState auth) {
@@ -75,8 +75,8 @@ public final class AccessControl {
     /** Why the caller lacks the permission; null if it has it. */
     public @Nullable EtcdError admit(Caller caller, Permission permission) {
         return switch (permission) {
-            case ROOT -> refusal(caller, AuthChecks::root);
-            case USER -> refusal(caller, AuthChecks::user);
+            case ROOT -> refusal(caller, AuthChecks::requireRoot);
+            case USER -> refusal(caller, AuthChecks::requireAuthenticated);
             case ANYBODY, CHECKED_LATER -> null;
         };
     }

@@ -76,8 +76,8 @@ public final class BufferedResponse implements Iterator<ByteString> {
     }
 
     private static Cleaner.Cleanable hold(Object owner, long bytes, MemoryBudgets.Share replies) {
-        if (!replies.tryTake(bytes)) throw new NoRoom();
-        return IncrementalResponse.FORGOTTEN.register(owner, () -> replies.free(bytes));
+        if (!replies.tryAcquire(bytes)) throw new NoRoom();
+        return IncrementalResponse.FORGOTTEN.register(owner, () -> replies.release(bytes));
     }
 
     @Override

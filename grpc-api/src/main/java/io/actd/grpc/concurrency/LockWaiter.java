@@ -148,7 +148,7 @@ final class LockWaiter {
     }
 
     private CompletionStage<Won> waitForOlder(Place mine, boolean waited) {
-        var before = lines.member().state().store().createdLast(WaitQueues.all(name), mine.createRevision());
+        var before = lines.member().state().store().lastCreatedKey(WaitQueues.all(name), mine.createRevision());
         if (!exists(mine.key(), mine.createRevision())) throw WaitQueues.failure(SESSION_EXPIRED);
         if (before != null) {
             return deletion(mine, before)
@@ -168,7 +168,7 @@ final class LockWaiter {
 
     /** Whether the key exists and was created at that revision or earlier. */
     private boolean exists(ByteString key, long createdBy) {
-        return lines.member().state().store().createdLast(KeyRange.of(key, ByteString.EMPTY), createdBy + 1) != null;
+        return lines.member().state().store().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1) != null;
     }
 
     private synchronized DeletionWatch deletion(Place mine, ByteString before) {

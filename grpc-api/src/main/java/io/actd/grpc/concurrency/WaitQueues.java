@@ -182,7 +182,7 @@ public final class WaitQueues {
 
     private AuthInfo now(String user) {
         return user.isEmpty()
-                ? AuthInfo.NOBODY
+                ? AuthInfo.ANONYMOUS
                 : new AuthInfo(user, member.state().auth().revision());
     }
 
@@ -212,7 +212,7 @@ public final class WaitQueues {
         while (true) {
             var store = member.state().store();
             long revision = store.revision();
-            var key = store.createdFirst(all);
+            var key = store.firstCreatedKey(all);
             if (key == null) {
                 return RangeResponse.newBuilder()
                         .setHeader(member.header(revision))

@@ -68,7 +68,7 @@ public final class OpenCallBudget {
                 if (free || closed || more <= 0) return true;
                 long held = bytesByConnection.getOrDefault(connection, 0L);
                 boolean hasOtherCalls = held > bytes;
-                if ((hasOtherCalls && held + more > total.limitBytes() / 2) || !total.tryTake(more)) return false;
+                if ((hasOtherCalls && held + more > total.limitBytes() / 2) || !total.tryAcquire(more)) return false;
                 bytesByConnection.put(connection, held + more);
                 bytes = wantedBytes;
                 return true;
@@ -81,7 +81,7 @@ public final class OpenCallBudget {
                 if (closed) return;
                 closed = true;
                 if (free) withKeepAlive.remove(connection);
-                total.free(bytes);
+                total.release(bytes);
                 bytesByConnection.computeIfPresent(connection, (same, held) -> held == bytes ? null : held - bytes);
             }
         }

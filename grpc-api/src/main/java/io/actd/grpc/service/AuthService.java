@@ -180,25 +180,25 @@ public final class AuthService implements Auth {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserGetResponse> userGet(AuthUserGetRequest request) {
-        return read(checks -> checks.aboutUser(request.getName()), auth -> user(request, auth));
+        return read(checks -> checks.checkUserAccess(request.getName()), auth -> user(request, auth));
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserListResponse> userList(AuthUserListRequest request) {
-        return read(AuthChecks::root, this::users);
+        return read(AuthChecks::requireRoot, this::users);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthRoleGetResponse> roleGet(AuthRoleGetRequest request) {
-        return read(checks -> checks.aboutRole(request.getRole()), auth -> role(request, auth));
+        return read(checks -> checks.checkRoleAccess(request.getRole()), auth -> role(request, auth));
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthRoleListResponse> roleList(AuthRoleListRequest request) {
-        return read(AuthChecks::root, this::roles);
+        return read(AuthChecks::requireRoot, this::roles);
     }
 
     /** Sends a request through the log. */
@@ -278,7 +278,7 @@ public final class AuthService implements Auth {
 
     private void hash(String password, UnaryCall call, Consumer<String> then) {
         logged(new LinearizableRead(member, call, () -> {
-            if (access.refuses(call, AuthChecks::root)) return;
+            if (access.refuses(call, AuthChecks::requireRoot)) return;
             if (PasswordHasher.isTooLong(password)) call.refuse(EtcdError.PASSWORD_TOO_LONG);
             else
                 passwords.run(

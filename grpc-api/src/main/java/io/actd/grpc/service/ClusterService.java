@@ -59,7 +59,7 @@ public final class ClusterService implements Cluster {
         if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
             throw new RpcException(EtcdError.BAD_MEMBER_URLS);
         }
-        if (access.refuses(call, AuthChecks::root)) return call.response();
+        if (access.refuses(call, AuthChecks::requireRoot)) return call.response();
         var added = Member.newBuilder()
                 .setID(MemberIds.added(urls, clock.instant().getEpochSecond()))
                 .addAllPeerURLs(urls)
@@ -123,7 +123,7 @@ public final class ClusterService implements Cluster {
                 call,
                 () -> access.read(
                         call.caller(),
-                        AuthChecks::user,
+                        AuthChecks::requireAuthenticated,
                         () -> Outcome.success(MemberListResponse.newBuilder()
                                 .setHeader(member.header(0))
                                 .addAllMembers(member.state().members().all())

@@ -46,7 +46,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
     record Range(RangeRequest request) implements Query {
         @Override
         public @Nullable EtcdError permitted(AuthChecks checks) {
-            return checks.read(request);
+            return checks.checkRead(request);
         }
 
         @Override
@@ -78,7 +78,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
     record Txn(TxnRequest request) implements Query {
         @Override
         public @Nullable EtcdError permitted(AuthChecks checks) {
-            return checks.read(request);
+            return checks.checkRead(request);
         }
 
         @Override
@@ -109,7 +109,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
     }
 
     private void stream() {
-        var refusal = member.state().store().refusalAt(query.revision());
+        var refusal = member.state().store().checkRevision(query.revision());
         if (refusal == null) call.ok(query.emptyResponse(), this::open, member);
         else call.refuse(refusal);
     }

@@ -66,7 +66,9 @@ public final class LeaseService implements Lease {
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
         var call = UnaryCall.current();
-        if (access.refuses(call, checks -> request.getKeys() ? checks.readAll(request.getID()) : checks.user()))
+        if (access.refuses(
+                call,
+                checks -> request.getKeys() ? checks.checkLeaseRead(request.getID()) : checks.requireAuthenticated()))
             return call.response();
         leases.timeToLive(request.getID(), request.getKeys(), call);
         return call.response();
@@ -76,7 +78,7 @@ public final class LeaseService implements Lease {
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
         var call = UnaryCall.current();
-        if (!access.refuses(call, AuthChecks::readAllLeases)) leases.leases(call);
+        if (!access.refuses(call, AuthChecks::checkAllLeasesRead)) leases.leases(call);
         return call.response();
     }
 }

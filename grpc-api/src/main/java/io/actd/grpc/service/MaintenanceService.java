@@ -124,11 +124,14 @@ public final class MaintenanceService implements Maintenance {
                         new StateRead(
                                 call,
                                 () -> access.read(
-                                        call.caller(), AuthChecks::user, () -> activeAlarms(request.getAlarm())))));
+                                        call.caller(),
+                                        AuthChecks::requireAuthenticated,
+                                        () -> activeAlarms(request.getAlarm())))));
             case ACTIVATE, DEACTIVATE ->
                 proposer.propose(proposer.command().setAlarm(request).build(), call);
             case UNRECOGNIZED -> {
-                if (!access.refuses(call, AuthChecks::root)) call.refuse(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
+                if (!access.refuses(call, AuthChecks::requireRoot))
+                    call.refuse(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
         return call.response();
@@ -194,7 +197,7 @@ public final class MaintenanceService implements Maintenance {
     @Requires(value = CHECKED_LATER, voter = false)
     public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
         var caller = StreamCall.current().caller();
-        RpcException.check(access.refusal(caller, AuthChecks::root));
+        RpcException.check(access.refusal(caller, AuthChecks::requireRoot));
         return SnapshotStreams.of(member, caller.memory(MemoryBudgets.Budget.REPLIES, member.memory()));
     }
 

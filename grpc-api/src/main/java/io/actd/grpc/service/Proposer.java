@@ -37,13 +37,13 @@ public final class Proposer {
 
     /** A command with a fresh id and nothing else yet (spec FM-41). */
     public InternalRaftRequest.Builder command() {
-        return command(AuthInfo.NOBODY);
+        return command(AuthInfo.ANONYMOUS);
     }
 
     /** As above. If the caller is known at once, the command names it, and {@link #propose} need not copy the command. */
     InternalRaftRequest.Builder command(Caller caller) {
         var who = access.who(caller);
-        return command(who == null ? AuthInfo.NOBODY : who);
+        return command(who == null ? AuthInfo.ANONYMOUS : who);
     }
 
     private InternalRaftRequest.Builder command(AuthInfo who) {
@@ -98,7 +98,7 @@ public final class Proposer {
     private void propose(InternalRaftRequest request, ResponseCallback reply) {
         var command = Command.of(request);
         if (command.bytes().length > maxRequestBytes) reply.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
-        else if (member.state().stoppedForSpace(request)) reply.complete(Outcome.failure(EtcdError.NO_SPACE));
+        else if (member.state().isBlockedByNoSpaceAlarm(request)) reply.complete(Outcome.failure(EtcdError.NO_SPACE));
         else propose(command, HeapCost.of(request), reply);
     }
 
@@ -121,7 +121,7 @@ public final class Proposer {
      */
     public boolean refusedForSpace(InternalRaftRequest request, ResponseCallback reply) {
         boolean heapFull = !limits.fits(HeapCost.of(request));
-        var refusal = heapFull ? EtcdError.NO_SPACE : member.state().spaceRefusal(request);
+        var refusal = heapFull ? EtcdError.NO_SPACE : member.state().checkQuota(request);
         if (refusal == null) return false;
         var outcome = Outcome.failure(refusal);
         boolean alarmMissing =

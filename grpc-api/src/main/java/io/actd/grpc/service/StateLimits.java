@@ -28,7 +28,7 @@ final class StateLimits {
     /** Reserves room for a proposal until {@link #release}. Returns the error if there is none, else null. */
     @Nullable
     EtcdError reserve(HeapCost cost) {
-        if (!fits(cost)) return cost.holder() == Budget.STATE ? EtcdError.NO_SPACE : EtcdError.AUTH_STORE_FULL;
+        if (!fits(cost)) return cost.budget() == Budget.STATE ? EtcdError.NO_SPACE : EtcdError.AUTH_STORE_FULL;
         long before = pending(cost).getAndAdd(cost.bytes());
         // All members propose at the same time, so each may use only its part of what is free.
         int members = member.state().members().all().size();
@@ -42,11 +42,11 @@ final class StateLimits {
     }
 
     private long freeBytes(HeapCost cost) {
-        var share = member.memory().of(cost.holder());
-        return share.limitBytes() - share.heldBytes();
+        var share = member.memory().of(cost.budget());
+        return share.limitBytes() - share.usedBytes();
     }
 
     private AtomicLong pending(HeapCost cost) {
-        return cost.holder() == Budget.STATE ? pendingStateBytes : pendingAuthBytes;
+        return cost.budget() == Budget.STATE ? pendingStateBytes : pendingAuthBytes;
     }
 }

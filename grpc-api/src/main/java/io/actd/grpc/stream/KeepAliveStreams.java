@@ -59,7 +59,7 @@ public final class KeepAliveStreams {
     private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
 
     private CompletionStage<LeaseKeepAliveResponse> renewed(long leaseId, Caller caller) {
-        var refusal = access.refusal(caller, checks -> checks.writeAll(leaseId));
+        var refusal = access.refusal(caller, checks -> checks.checkLeaseWrite(leaseId));
         if (refusal != null) return CompletableFuture.failedFuture(new RpcException(refusal));
         var answer = new CompletableFuture<LeaseKeepAliveResponse>();
         leases.keepAlive(leaseId, outcome -> {

@@ -78,7 +78,7 @@ public final class RangeStreams {
 
     private Source<RangeStreamResponse, NotUsed> pages(RangeRequest request, Caller caller) {
         var state = member.state();
-        var refusal = access.refusal(caller, checks -> checks.read(request));
+        var refusal = access.refusal(caller, checks -> checks.checkRead(request));
         if (refusal != null) return Source.failed(new RpcException(refusal));
         var lists = member.listExecutor();
         // Order by key is what pages come in; a target without an order would sort within each page.

@@ -48,7 +48,7 @@ public final class SnapshotStreams {
             this.version = version;
             this.held = FORGOTTEN.register(this, () -> {
                 image.close();
-                memory.free(HELD_BYTES);
+                memory.release(HELD_BYTES);
             });
         }
 
@@ -90,7 +90,7 @@ public final class SnapshotStreams {
     }
 
     private static Sending open(ReadApi member, MemoryBudgets.Share memory) {
-        if (!memory.tryTake(HELD_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+        if (!memory.tryAcquire(HELD_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         BoltSnapshot image = null;
         try {
             image = BoltSnapshot.of(member.state());
@@ -98,7 +98,7 @@ public final class SnapshotStreams {
             return new Sending(image, version == null ? "" : version, memory);
         } catch (RuntimeException e) {
             if (image != null) image.close();
-            memory.free(HELD_BYTES);
+            memory.release(HELD_BYTES);
             throw e;
         }
     }

@@ -35,7 +35,7 @@ final class WatchBudget {
             synchronized (WatchBudget.this) {
                 long held = heldByConnection.getOrDefault(connection, 0L) + bytes;
                 long reserved = held > LITTLE_BYTES ? memory.limitBytes() / 8 : 0;
-                long free = memory.limitBytes() - reserved - memory.heldBytes() - bytes;
+                long free = memory.limitBytes() - reserved - memory.usedBytes() - bytes;
                 if (closed || held > 2 * free) return false;
                 add(bytes);
                 return true;
@@ -58,7 +58,7 @@ final class WatchBudget {
 
         private void add(long bytes) {
             heldBytes += bytes;
-            memory.take(bytes);
+            memory.acquire(bytes);
             if (heldByConnection.merge(connection, bytes, Long::sum) == 0) heldByConnection.remove(connection);
         }
     }

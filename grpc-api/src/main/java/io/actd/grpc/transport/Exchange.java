@@ -285,7 +285,7 @@ abstract class Exchange {
     /** Counts the bytes until they are written. Without memory for them, the exchange fails unless the socket takes them now. */
     private void count(ChannelFuture written, int bytes) {
         if (isClosed() || written.isDone()) return;
-        if (!connection.memory.tryTake(bytes)) {
+        if (!connection.memory.tryAcquire(bytes)) {
             connection.channel.flush();
             if (isClosed() || written.isDone()) return;
             if (!tryTake(bytes)) {
@@ -298,12 +298,12 @@ abstract class Exchange {
     }
 
     private void freeChunk() {
-        connection.memory.free(chunkBytes);
+        connection.memory.release(chunkBytes);
         chunkBytes = 0;
     }
 
     private boolean tryTake(int bytes) {
-        if (connection.memory.tryTake(bytes)) return true;
+        if (connection.memory.tryAcquire(bytes)) return true;
         connection.exceeded(Limit.MEMORY);
         return false;
     }
@@ -323,7 +323,7 @@ abstract class Exchange {
         body.discard();
         release.run();
         freeChunk();
-        connection.memory.free(headBytes);
+        connection.memory.release(headBytes);
         if (stream != null) stream.shutdown();
         abandon();
     }

@@ -161,7 +161,7 @@ class Http1Test {
         send(PUT.substring(0, PUT.length() - 1));
         TestServer.await(
                 "counted",
-                () -> server.member().memory().of(MemoryBudgets.Budget.REQUESTS).heldBytes() > 0);
+                () -> server.member().memory().of(MemoryBudgets.Budget.REQUESTS).usedBytes() > 0);
         assertEquals(OK, ask("}").getFirst());
     }
 
@@ -211,7 +211,7 @@ class Http1Test {
     void incompleteHeadOfShortFields_countsTheirObjects() throws Exception {
         send("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000));
         var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
-        TestServer.await("memory", () -> memory.heldBytes() > 100_000);
+        TestServer.await("memory", () -> memory.usedBytes() > 100_000);
     }
 
     @Test
@@ -238,9 +238,9 @@ class Http1Test {
     void incompleteHeader_countsAsHeldMemory() throws Exception {
         var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
         send("GET / HTTP/1.1\r\nX: " + "v".repeat(50_000));
-        TestServer.await("counted", () -> memory.heldBytes() > 50_000);
+        TestServer.await("counted", () -> memory.usedBytes() > 50_000);
         socket.close();
-        TestServer.await("freed", () -> memory.heldBytes() == 0);
+        TestServer.await("freed", () -> memory.usedBytes() == 0);
     }
 
     @Test
@@ -255,11 +255,11 @@ class Http1Test {
                 webSocket
                         .sendText("{\"create_request\":{\"key\":\"" + "A".repeat(1 << 20), true)
                         .get();
-                TestServer.await("counted", () -> memory.heldBytes() > 1 << 20);
+                TestServer.await("counted", () -> memory.usedBytes() > 1 << 20);
             } finally {
                 webSocket.abort();
             }
         }
-        TestServer.await("freed", () -> memory.heldBytes() == 0);
+        TestServer.await("freed", () -> memory.usedBytes() == 0);
     }
 }

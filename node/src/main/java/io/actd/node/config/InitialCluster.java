@@ -146,7 +146,7 @@ public final class InitialCluster {
 
     private Member founder(String name, List<String> peerUrls) {
         return Member.newBuilder()
-                .setID(MemberIds.founding(peerUrls, config.founding().token()))
+                .setID(MemberIds.initial(peerUrls, config.founding().token()))
                 .setName(name)
                 .addAllPeerURLs(peerUrls.stream().sorted().toList())
                 .build();

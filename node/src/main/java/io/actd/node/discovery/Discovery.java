@@ -39,7 +39,7 @@ public final class Discovery {
         this.registry = registry;
         this.prefix = "/_etcd/registry/" + flags.token();
         var urls = own.stream().map(Url::text).toList();
-        this.ownKey = prefix + "/members/" + MemberIds.hex(MemberIds.founding(urls, flags.token()));
+        this.ownKey = prefix + "/members/" + MemberIds.hex(MemberIds.initial(urls, flags.token()));
         this.self = urls.stream().map(url -> name + "=" + url).collect(Collectors.joining(","));
     }
 

@@ -17,7 +17,7 @@ final class MemoryGauges {
     void update(MemoryBudgets memory) {
         for (var holder : Budget.values()) {
             var share = memory.of(holder);
-            held.with(holder.label()).set((double) share.heldBytes());
+            held.with(holder.label()).set((double) share.usedBytes());
             limits.with(holder.label()).set((double) share.limitBytes());
         }
     }

@@ -153,7 +153,7 @@ final class BootstrapOrJoin {
                 if (next.round() != founding.round()) askAll();
             }
             case Described described -> {
-                founding.heardOfFounded(described.cluster().history().founders());
+                founding.heardOfFounded(described.cluster().history().initialDisks());
                 if (!founding.isFounded()) return onDescribed(from, described);
             }
         }
@@ -166,7 +166,7 @@ final class BootstrapOrJoin {
     private boolean isOwnCluster(String from, long clusterId, Incarnation history) {
         boolean own = cluster.isToJoin()
                 || clusterId == founder.clusterId()
-                || history.founders().containsKey(self());
+                || history.initialDisks().containsKey(self());
         if (!own) otherCluster(from, clusterId);
         return own;
     }
@@ -235,7 +235,7 @@ final class BootstrapOrJoin {
         var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
         // The cluster's version must have this feature, and it can not rise while this member is away. Founders that
         // told their disks have the feature in any case.
-        boolean unable = running.history().founders().isEmpty()
+        boolean unable = running.history().initialDisks().isEmpty()
                 && !running.version().isEmpty()
                 && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
         if (unable || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
@@ -280,7 +280,7 @@ final class BootstrapOrJoin {
                                 .toList())
                 .log("found the cluster to join");
         var history = running.history();
-        return new Arrived(identity, history.id() == 0 ? Incarnation.unnamed(running.id()) : history);
+        return new Arrived(identity, history.id() == 0 ? Incarnation.legacy(running.id()) : history);
     }
 
     /** Whether the cluster has a later version, whose entries this member might not understand (spec OP-35). */

@@ -34,7 +34,7 @@ final class ClientWriteDetector {
 
     static boolean mayBeIn(WalRecovery log) {
         // The bootstrap's conf changes come first. A client's would follow the empty entry of the first leader.
-        return log.mark().index() > 0
+        return log.snapshot().index() > 0
                 || !log.entries().stream()
                         .dropWhile(entry -> entry.type() == Entry.Type.CONF_CHANGE)
                         .allMatch(ClientWriteDetector::storesNothing);

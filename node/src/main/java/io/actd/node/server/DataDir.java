@@ -152,7 +152,7 @@ final class DataDir {
     /** The member whose log is there, if there is a log; then this start is a restart (spec OP-32, OP-37). */
     static Optional<WalMetadata> owner(Disk disk, Path walDir) throws StartupException {
         try {
-            return Wal.exists(disk, walDir) ? Optional.of(Wal.owner(disk, walDir)) : Optional.empty();
+            return Wal.exists(disk, walDir) ? Optional.of(Wal.readMetadata(disk, walDir)) : Optional.empty();
         } catch (WalWriteException | CorruptWalException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }

@@ -87,7 +87,7 @@ final class DuplicateBootstrapMonitor {
     }
 
     private DuplicateBootstrapDetector rule(MemberApi member) {
-        var history = member.disk().history();
+        var history = member.disk().incarnation();
         return new DuplicateBootstrapDetector(
                 member.clusterId(),
                 history,
@@ -113,7 +113,8 @@ final class DuplicateBootstrapMonitor {
         log.atWarn()
                 .addKeyValue("cluster-id", MemberIds.hex(member.clusterId()))
                 .addKeyValue(
-                        "local-history", MemberIds.hex(member.disk().history().id()))
+                        "local-history",
+                        MemberIds.hex(member.disk().incarnation().id()))
                 .addKeyValue("remote-history", MemberIds.hex(described.cluster().historyId()))
                 .addKeyValue("remote-peer-url", from)
                 .log(

@@ -330,12 +330,12 @@ public final class Node {
     }
 
     private MemberIdentity arrive(InitialCluster cluster, boolean anew) throws StartupException {
-        var disk = anew ? DiskIdentity.unwritten(environment) : DiskIdentity.of(environment, config.walDir());
+        var disk = anew ? DiskIdentity.generate(environment) : DiskIdentity.of(environment, config.walDir());
         var arriving = new BootstrapOrJoin(cluster, new ClusterDirectoryClient(network), disk.disk(), !anew);
         arrival = arriving;
         var arrived = arriving.settle();
         if (anew) DataDir.setAside(config);
-        disk.begin(arrived.history(), environment, config.walDir());
+        disk.withIncarnation(arrived.history(), environment, config.walDir());
         return arrived.identity();
     }
 
@@ -348,7 +348,7 @@ public final class Node {
     /** Loading a large store takes long. A member that joins meanwhile must learn of this history all the same. */
     private void tellHistory(WalMetadata owner) {
         var disk = DiskIdentity.read(environment.disk(), config.walDir());
-        if (disk != null) starting = new Starting(owner.clusterId(), disk.history());
+        if (disk != null) starting = new Starting(owner.clusterId(), disk.incarnation());
     }
 
     private ClusterAnswer beforeMember() {

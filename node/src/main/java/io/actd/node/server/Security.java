@@ -115,7 +115,7 @@ record Security(
         var members =
                 member == null ? List.<Member>of() : member.state().members().all();
         boolean bootstrapped =
-                member != null && !member.disk().history().founders().isEmpty();
+                member != null && !member.disk().incarnation().initialDisks().isEmpty();
         if (bootstrapped
                 && members.size() < 2
                 && config.founding().initialCluster().size() < 2) return Set.of();

@@ -50,7 +50,7 @@ class InitialClusterTest {
         assertEquals(3, a.all().size());
         assertEquals("b", b.self().getName());
         assertEquals(
-                MemberIds.founding(List.of("http://127.0.0.1:2"), "etcd-cluster"),
+                MemberIds.initial(List.of("http://127.0.0.1:2"), "etcd-cluster"),
                 b.self().getID());
         assertEquals(Start.FOUND, a.start());
     }

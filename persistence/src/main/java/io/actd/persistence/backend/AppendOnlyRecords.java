@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
  * {@code size} never change. A larger array begins with the same rows, so either array serves a reader.
  */
 final class AppendOnlyRecords {
-    private static final int INITIAL_ROWS = 16;
+    private static final int INITIAL_CAPACITY = 16;
 
     // Key at 2i, value at 2i + 1.
-    private volatile byte[][] rows = new byte[2 * INITIAL_ROWS][];
+    private volatile byte[][] records = new byte[2 * INITIAL_CAPACITY][];
     private volatile int size;
 
     /** False, and nothing done, if the key is not above all others. Writer only. */
     boolean append(byte[] key, byte[] value) {
         int n = size;
-        var current = rows;
+        var current = records;
         if (n > 0 && Arrays.compareUnsigned(key, current[2 * n - 2]) <= 0) return false;
         if (2 * n == current.length) {
             current = Arrays.copyOf(current, 4 * n);
-            rows = current;
+            records = current;
         }
         current[2 * n] = key;
         current[2 * n + 1] = value;
@@ -38,30 +38,30 @@ final class AppendOnlyRecords {
 
     byte @Nullable [] get(byte[] key) {
         int n = size;
-        var seen = rows;
-        int at = firstAtOrAbove(seen, n, key);
-        return at < n && Arrays.equals(seen[2 * at], key) ? seen[2 * at + 1] : null;
+        var current = records;
+        int at = lowerBound(current, n, key);
+        return at < n && Arrays.equals(current[2 * at], key) ? current[2 * at + 1] : null;
     }
 
     void addTo(WriteBatch batch, Bucket bucket) {
         int n = size;
-        var seen = rows;
-        for (int i = 0; i < n; i++) batch.put(bucket, seen[2 * i], seen[2 * i + 1]);
+        var current = records;
+        for (int i = 0; i < n; i++) batch.put(bucket, current[2 * i], current[2 * i + 1]);
     }
 
     Backend.Cursor cursor(byte[] from, byte @Nullable [] to) {
         int n = size;
-        var seen = rows;
-        int end = to == null ? n : firstAtOrAbove(seen, n, to);
-        return new Position(seen, firstAtOrAbove(seen, n, from), end);
+        var current = records;
+        int end = to == null ? n : lowerBound(current, n, to);
+        return new ArrayCursor(current, lowerBound(current, n, from), end);
     }
 
-    private static int firstAtOrAbove(byte[][] rows, int size, byte[] key) {
+    private static int lowerBound(byte[][] records, int size, byte[] key) {
         int low = 0;
         int high = size;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(rows[2 * middle], key) < 0) {
+            if (Arrays.compareUnsigned(records[2 * middle], key) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -70,13 +70,13 @@ final class AppendOnlyRecords {
         return low;
     }
 
-    private static final class Position implements Backend.Cursor {
-        private final byte[][] rows;
+    private static final class ArrayCursor implements Backend.Cursor {
+        private final byte[][] records;
         private final int end;
         private int next;
 
-        Position(byte[][] rows, int from, int end) {
-            this.rows = rows;
+        ArrayCursor(byte[][] records, int from, int end) {
+            this.records = records;
             this.next = from;
             this.end = end;
         }
@@ -90,17 +90,17 @@ final class AppendOnlyRecords {
 
         @Override
         public void seek(byte[] key) {
-            next = Math.max(next, firstAtOrAbove(rows, end, key));
+            next = Math.max(next, lowerBound(records, end, key));
         }
 
         @Override
         public byte[] key() {
-            return Objects.requireNonNull(rows[2 * next - 2]);
+            return Objects.requireNonNull(records[2 * next - 2]);
         }
 
         @Override
         public byte[] value() {
-            return Objects.requireNonNull(rows[2 * next - 1]);
+            return Objects.requireNonNull(records[2 * next - 1]);
         }
 
         @Override

@@ -27,10 +27,10 @@ public interface Backend extends AutoCloseable {
      * They become part of {@link #view views}, and survive a restart, only with the next {@link #write} of a row that sorts behind
      * them.
      *
-     * @param rows ascending, and behind all stored rows of the bucket
+     * @param records ascending, and behind all stored rows of the bucket
      * @return false if this engine cannot do that; it has then written nothing
      */
-    default boolean stage(WriteBatch rows) {
+    default boolean stage(WriteBatch records) {
         return false;
     }
 

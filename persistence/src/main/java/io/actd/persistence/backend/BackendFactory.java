@@ -12,12 +12,12 @@ public interface BackendFactory {
     BackendFactory NATIVE = of(Optional.empty());
 
     /** The same for a tool that fills a new store and has the disk to itself. */
-    BackendFactory FILLED_ALONE =
+    BackendFactory BULK_LOAD =
             (directory, environment) -> SplitBackend.open(directory, environment, Optional.empty(), true);
 
-    /** @param library empty: the library that made the store; for a new store, the best library for this machine */
-    static BackendFactory of(Optional<StorageEngine> library) {
-        return (directory, environment) -> SplitBackend.open(directory, environment, library, false);
+    /** @param engine empty: the library that made the store; for a new store, the best library for this machine */
+    static BackendFactory of(Optional<StorageEngine> engine) {
+        return (directory, environment) -> SplitBackend.open(directory, environment, engine, false);
     }
 
     /**

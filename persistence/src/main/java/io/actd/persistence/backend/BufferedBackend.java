@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class BufferedBackend implements AutoCloseable {
     // Reads look for a row in `pending`, then in `flushing`, then in the engine. A flush reaches the engine before its
     // layer is dropped here, so a reader that takes the layers first and asks the engine later misses nothing.
-    private static final class Layers {
+    private static final class Buffers {
         private final WriteBuffer pending;
         private final @Nullable Flush flushing;
 
-        Layers(WriteBuffer pending, @Nullable Flush flushing) {
+        Buffers(WriteBuffer pending, @Nullable Flush flushing) {
             this.pending = pending;
             this.flushing = flushing;
         }
@@ -33,57 +33,57 @@ public final class BufferedBackend implements AutoCloseable {
 
     private static final Set<String> UNHASHED_META = Set.of("consistent_index", "term", "storageVersion");
 
-    private final Backend engine;
+    private final Backend delegate;
     private final Failpoints failpoints;
-    private volatile Layers layers = new Layers(new WriteBuffer(), null);
+    private volatile Buffers buffers = new Buffers(new WriteBuffer(), null);
 
-    public BufferedBackend(Backend engine, Failpoints failpoints) {
-        this.engine = engine;
+    public BufferedBackend(Backend delegate, Failpoints failpoints) {
+        this.delegate = delegate;
         this.failpoints = failpoints;
     }
 
     public void put(Bucket bucket, byte[] key, byte[] value) {
         // An empty array of the caller must not be mistaken for the mark of a deletion.
-        layers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
+        buffers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
     }
 
     public void delete(Bucket bucket, byte[] key) {
-        layers.pending.put(bucket, key, WriteBuffer.DELETED);
+        buffers.pending.put(bucket, key, WriteBuffer.DELETED);
     }
 
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
-        var seen = layers;
-        var value = seen.pending.get(bucket, key);
-        if (value == null && seen.flushing != null) value = seen.flushing.layer.get(bucket, key);
-        if (value == null) return engine.get(bucket, key);
+        var current = buffers;
+        var value = current.pending.get(bucket, key);
+        if (value == null && current.flushing != null) value = current.flushing.buffer.get(bucket, key);
+        if (value == null) return delegate.get(bucket, key);
         return value == WriteBuffer.DELETED ? null : value;
     }
 
     /** As {@link Backend#scan}, buffered rows included; rows buffered during the scan may or may not be seen. */
     public Backend.Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
         while (true) {
-            var seen = layers;
-            var engineRows = engine.scan(bucket, from, to);
+            var current = buffers;
+            var storedRecords = delegate.scan(bucket, from, to);
             // If a flush ended in between, the engine is newer than the layers taken, which would override it.
-            if (seen == layers) return merge(seen, engineRows, bucket, from, to);
-            engineRows.close();
+            if (current == buffers) return merge(current, storedRecords, bucket, from, to);
+            storedRecords.close();
         }
     }
 
-    /** Passes each key and value of a bucket to {@code rows}, in order. */
-    public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> rows) {
+    /** Passes each key and value of a bucket to {@code action}, in order. */
+    public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> action) {
         try (var cursor = scan(bucket, new byte[0], null)) {
-            while (cursor.next()) rows.accept(cursor.key(), cursor.value());
+            while (cursor.next()) action.accept(cursor.key(), cursor.value());
         }
     }
 
     private static Backend.Cursor merge(
-            Layers layers, Backend.Cursor engineRows, Bucket bucket, byte[] from, byte @Nullable [] to) {
+            Buffers buffers, Backend.Cursor storedRecords, Bucket bucket, byte[] from, byte @Nullable [] to) {
         var sources = new ArrayList<Backend.Cursor>(5);
-        layers.pending.addCursors(sources, bucket, from, to);
-        if (layers.flushing != null) layers.flushing.layer.addCursors(sources, bucket, from, to);
-        if (sources.isEmpty()) return engineRows;
-        sources.add(engineRows);
+        buffers.pending.addCursors(sources, bucket, from, to);
+        if (buffers.flushing != null) buffers.flushing.buffer.addCursors(sources, bucket, from, to);
+        if (sources.isEmpty()) return storedRecords;
+        sources.add(storedRecords);
         return new MergeCursor(sources);
     }
 
@@ -91,8 +91,8 @@ public final class BufferedBackend implements AutoCloseable {
      * The rows as of the last finished flush: the state after some applied command, its consistent index included. For
      * copies of the store and for hashes.
      */
-    public Backend.View flushed() {
-        return engine.view();
+    public Backend.View flushedView() {
+        return delegate.view();
     }
 
     /**
@@ -103,11 +103,11 @@ public final class BufferedBackend implements AutoCloseable {
         var crc = new CRC32C();
         for (var bucket : Bucket.values()) {
             crc.update(bucket.bucketName());
-            try (var rows = scan(bucket, new byte[0], null)) {
-                while (rows.next()) {
-                    if (bucket == Bucket.META && isUnhashed(rows.key())) continue;
-                    crc.update(rows.key());
-                    crc.update(rows.value());
+            try (var records = scan(bucket, new byte[0], null)) {
+                while (records.next()) {
+                    if (bucket == Bucket.META && isUnhashed(records.key())) continue;
+                    crc.update(records.key());
+                    crc.update(records.value());
                 }
             }
         }
@@ -125,12 +125,13 @@ public final class BufferedBackend implements AutoCloseable {
 
     /** Engine size plus what is buffered. */
     public long sizeBytes() {
-        return engine.sizeBytes() + sum(WriteBuffer::bytes);
+        return delegate.sizeBytes() + sum(WriteBuffer::bytes);
     }
 
     private long sum(ToLongFunction<WriteBuffer> bytes) {
-        var seen = layers;
-        return bytes.applyAsLong(seen.pending) + (seen.flushing == null ? 0 : bytes.applyAsLong(seen.flushing.layer));
+        var current = buffers;
+        return bytes.applyAsLong(current.pending)
+                + (current.flushing == null ? 0 : bytes.applyAsLong(current.flushing.buffer));
     }
 
     /**
@@ -139,21 +140,23 @@ public final class BufferedBackend implements AutoCloseable {
      * one more revision before that flush. Writer thread; blocking I/O.
      */
     public void spill() {
-        var underWay = layers.flushing;
-        if (underWay != null) underWay.run();
+        var inFlight = buffers.flushing;
+        if (inFlight != null) inFlight.run();
         var revisions = new WriteBatch();
         var others = new WriteBuffer();
-        for (var row : layers.pending.toBatch().rows()) {
-            if (row.bucket() == Bucket.KEY) revisions.rows().add(row);
-            else others.put(row.bucket(), row.key(), row.value() == null ? WriteBuffer.DELETED : row.value());
+        for (var record : buffers.pending.toBatch().mutations()) {
+            if (record.bucket() == Bucket.KEY) revisions.mutations().add(record);
+            else
+                others.put(
+                        record.bucket(), record.key(), record.value() == null ? WriteBuffer.DELETED : record.value());
         }
-        if (revisions.isEmpty() || !engine.stage(revisions)) return;
-        layers = new Layers(others, null);
+        if (revisions.isEmpty() || !delegate.stage(revisions)) return;
+        buffers = new Buffers(others, null);
     }
 
     /** As {@link Backend#reclaim}. Blocking I/O. */
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
-        engine.reclaim(bucket, from, to);
+        delegate.reclaim(bucket, from, to);
     }
 
     /**
@@ -161,41 +164,41 @@ public final class BufferedBackend implements AutoCloseable {
      * way; null if nothing is buffered.
      */
     public @Nullable Flush beginFlush() {
-        var seen = layers;
-        if (seen.flushing != null) throw new IllegalStateException("the flush before has not ended");
-        if (seen.pending.isEmpty()) return null;
-        var flush = new Flush(seen.pending);
-        layers = new Layers(new WriteBuffer(), flush);
+        var current = buffers;
+        if (current.flushing != null) throw new IllegalStateException("the flush before has not ended");
+        if (current.pending.isEmpty()) return null;
+        var flush = new Flush(current.pending);
+        buffers = new Buffers(new WriteBuffer(), flush);
         return flush;
     }
 
     /** Writes to the engine without the buffer, synced. Only for rows that are surely flushed already, as in a compaction. */
     public void writeThrough(WriteBatch batch) {
-        engine.write(batch, true);
+        delegate.write(batch, true);
     }
 
     /** Flushes what is buffered (writer thread), then closes the engine. */
     @Override
     public void close() {
-        var underWay = layers.flushing;
-        if (underWay != null) underWay.run();
+        var inFlight = buffers.flushing;
+        if (inFlight != null) inFlight.run();
         var last = beginFlush();
         if (last != null) last.run();
-        engine.close();
+        delegate.close();
     }
 
     /** Closes the engine and forgets what is buffered: for a store that another one replaced. */
     public void discard() {
-        engine.close();
+        delegate.close();
     }
 
     /** A cut of the buffer on its way to the engine. */
     public final class Flush implements Runnable {
-        private final WriteBuffer layer;
+        private final WriteBuffer buffer;
         private boolean done;
 
-        Flush(WriteBuffer layer) {
-            this.layer = layer;
+        Flush(WriteBuffer buffer) {
+            this.buffer = buffer;
         }
 
         /** Writes and syncs; afterwards the rows are served by the engine. A second call does nothing. */
@@ -203,11 +206,11 @@ public final class BufferedBackend implements AutoCloseable {
         public synchronized void run() {
             if (done) return;
             failpoints.hit("backend-before-flush");
-            engine.write(layer.toBatch(), true);
+            delegate.write(buffer.toBatch(), true);
             failpoints.hit("backend-after-flush");
             done = true;
             // The writer begins no other flush while this one is set, so no other thread replaces the layers now.
-            layers = new Layers(layers.pending, null);
+            buffers = new Buffers(buffers.pending, null);
         }
     }
 }

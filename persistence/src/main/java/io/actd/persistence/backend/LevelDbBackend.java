@@ -55,39 +55,38 @@ public final class LevelDbBackend implements Backend {
     /** A database up to this size is merged in one step. */
     private static final long SMALL_BYTES = 4L * WRITE_BUFFER_BYTES;
 
-    private static final byte[] BEFORE_ALL_ROWS = {0};
-    private static final byte[] BEHIND_ALL_ROWS = {(byte) 0xff};
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
-    private static final long SIZE_VALID_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final byte[] BEFORE_ALL_KEYS = {0};
+    private static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final long SIZE_CACHE_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private record Size(long bytes, long takenNanos) {}
+    private record CachedSize(long bytes, long measuredNanos) {}
 
-    private final StorageEngine library;
+    private final StorageEngine engine;
     private final DB db;
     private final File directory;
     private final Clock clock;
     private final Disk disk;
-    private final Duration closePatience;
+    private final Duration closeTimeout;
     private final NativeResourceGuard guard = new NativeResourceGuard();
-    private volatile @Nullable Size lastSize;
+    private volatile @Nullable CachedSize cachedSize;
 
     private volatile List<String> syncedLogs = List.of();
 
     /** Whether rows may have been removed since all tables were merged. */
-    private volatile boolean hasRemovals = true;
+    private volatile boolean hasDeletions = true;
 
     private long tableBytes = UNSYNCED_TABLE_BYTES;
     /** Bytes that are only in LevelDB's log and not synced. Used only by the thread that writes without sync. */
     private long unsyncedBytes;
 
-    private LevelDbBackend(
-            StorageEngine library, DB db, File directory, Clock clock, Disk disk, Duration closePatience) {
-        this.library = library;
+    private LevelDbBackend(StorageEngine engine, DB db, File directory, Clock clock, Disk disk, Duration closeTimeout) {
+        this.engine = engine;
         this.db = db;
         this.directory = directory;
         this.clock = clock;
         this.disk = disk;
-        this.closePatience = closePatience;
+        this.closeTimeout = closeTimeout;
     }
 
     /**
@@ -98,16 +97,16 @@ public final class LevelDbBackend implements Backend {
      * be opened.
      *
      * @param disk asked for the space that is left and to sync the directory, nothing else
-     * @param wanted empty: the library that made the store; for a new store, the best library for this machine
+     * @param requested empty: the library that made the store; for a new store, the best library for this machine
      */
-    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> wanted) {
-        var maker = StorageEngine.of(directory.toFile());
-        var library = wanted.or(() -> maker).orElseGet(StorageEngine::ofThisMachine);
-        if (maker.isPresent() && maker.get() != library) {
-            throw new UncheckedIOException(new IOException("the store in " + directory + " was made by " + maker.get()
-                    + ": start with --backend=" + maker.get().name().toLowerCase(Locale.ROOT)));
+    static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
+        var creator = StorageEngine.of(directory.toFile());
+        var engine = requested.or(() -> creator).orElseGet(StorageEngine::platformDefault);
+        if (creator.isPresent() && creator.get() != engine) {
+            throw new UncheckedIOException(new IOException("the store in " + directory + " was made by " + creator.get()
+                    + ": start with --backend=" + creator.get().name().toLowerCase(Locale.ROOT)));
         }
-        return open(directory, clock, disk, CLOSE_PATIENCE, library, library::open);
+        return open(directory, clock, disk, CLOSE_TIMEOUT, engine, engine::open);
     }
 
     /** Opens a store with the library that made it. */
@@ -116,7 +115,7 @@ public final class LevelDbBackend implements Backend {
     }
 
     static LevelDbBackend open(
-            Path directory, Clock clock, Disk disk, Duration closePatience, StorageEngine library, Opener opener) {
+            Path directory, Clock clock, Disk disk, Duration closeTimeout, StorageEngine engine, Opener opener) {
         var options = new Options()
                 .createIfMissing(true)
                 .writeBufferSize(WRITE_BUFFER_BYTES)
@@ -124,28 +123,28 @@ public final class LevelDbBackend implements Backend {
                 .compressionType(CompressionType.NONE);
         try {
             requireSpace(disk, directory, SPACE_FOR_COMPACTION_BYTES);
-            if (library == StorageEngine.LEVELDB) LevelDbLogVerifier.check(new SystemDisk(), directory);
+            if (engine == StorageEngine.LEVELDB) LevelDbLogVerifier.check(new SystemDisk(), directory);
             var db = opener.open(directory.toFile(), options);
-            finishOpening(db, library, disk, directory);
-            return new LevelDbBackend(library, db, directory.toFile(), clock, disk, closePatience);
+            finishOpening(db, engine, disk, directory);
+            return new LevelDbBackend(engine, db, directory.toFile(), clock, disk, closeTimeout);
         } catch (IOException | DBException e) {
-            throw failed("cannot open " + library + " in " + directory, e);
+            throw wrapFailure("cannot open " + engine + " in " + directory, e);
         }
     }
 
     /** Opens or creates another database with the same library. */
-    LevelDbBackend openAnother(Path other) {
+    LevelDbBackend openSibling(Path other) {
         try {
             disk.createDirectories(other);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + other + ": " + e.getMessage(), e);
         }
-        return open(other, clock, disk, Optional.of(library));
+        return open(other, clock, disk, Optional.of(engine));
     }
 
-    private static void finishOpening(DB db, StorageEngine library, Disk disk, Path directory) throws IOException {
+    private static void finishOpening(DB db, StorageEngine engine, Disk disk, Path directory) throws IOException {
         try {
-            if (library == StorageEngine.LEVELDB)
+            if (engine == StorageEngine.LEVELDB)
                 LevelDbIndexVerifier.check(new SystemDisk(), directory, db.getProperty("leveldb.sstables"));
             disk.syncDirectory(directory);
         } catch (IOException e) {
@@ -164,7 +163,7 @@ public final class LevelDbBackend implements Backend {
     }
 
     /** For a store that has the disk to itself: LevelDB decides when it makes tables, until a write is synced. */
-    LevelDbBackend alone() {
+    LevelDbBackend forBulkLoad() {
         tableBytes = Long.MAX_VALUE;
         return this;
     }
@@ -176,7 +175,7 @@ public final class LevelDbBackend implements Backend {
 
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
-        return guarded(() -> db.get(prefixed(bucket, key), new ReadOptions().verifyChecksums(true)));
+        return guarded(() -> db.get(withPrefix(bucket, key), new ReadOptions().verifyChecksums(true)));
     }
 
     @Override
@@ -189,13 +188,13 @@ public final class LevelDbBackend implements Backend {
         boolean opened = false;
         try {
             var iterator = db.iterator(options);
-            iterator.seek(prefixed(bucket, from));
-            var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : prefixed(bucket, to);
+            iterator.seek(withPrefix(bucket, from));
+            var end = to == null ? new byte[] {(byte) (bucket.number() + 1)} : withPrefix(bucket, to);
             var cursor = new PrefixCursor(iterator, bucket.number(), end);
             opened = true;
             return cursor;
         } catch (RuntimeException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         } finally {
             if (!opened) guard.exit();
         }
@@ -210,7 +209,7 @@ public final class LevelDbBackend implements Backend {
             opened = true;
             return view;
         } catch (DBException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         } finally {
             if (!opened) guard.exit();
         }
@@ -219,29 +218,29 @@ public final class LevelDbBackend implements Backend {
     @Override
     public void write(WriteBatch batch, boolean sync) {
         this.<@Nullable Object>guarded(() -> {
-            try (var rows = db.createWriteBatch()) {
+            try (var nativeBatch = db.createWriteBatch()) {
                 long bytes = 0;
                 boolean removes = false;
-                for (var row : batch.rows()) {
-                    var key = prefixed(row.bucket(), row.key());
-                    var value = row.value();
+                for (var record : batch.mutations()) {
+                    var key = withPrefix(record.bucket(), record.key());
+                    var value = record.value();
                     bytes += key.length + (value == null ? 0 : value.length);
                     if (value == null) {
-                        rows.delete(key);
+                        nativeBatch.delete(key);
                         removes = true;
                     } else {
-                        rows.put(key, value);
+                        nativeBatch.put(key, value);
                     }
                 }
                 // Once in the log, once in a table.
                 requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
-                if (sync && unsyncedBytes > 0) makeTables();
-                if (sync && bytes >= WRITE_BUFFER_BYTES && library == StorageEngine.LEVELDB) writeAsTable(rows);
-                else db.write(rows, new WriteOptions().sync(sync));
-                if (removes) hasRemovals = true;
+                if (sync && unsyncedBytes > 0) flushMemtable();
+                if (sync && bytes >= WRITE_BUFFER_BYTES && engine == StorageEngine.LEVELDB) writeAsTable(nativeBatch);
+                else db.write(nativeBatch, new WriteOptions().sync(sync));
+                if (removes) hasDeletions = true;
                 if (sync) syncLogNames();
                 else unsyncedBytes += bytes;
-                if (unsyncedBytes >= tableBytes) makeTables();
+                if (unsyncedBytes >= tableBytes) flushMemtable();
                 return null;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -253,10 +252,10 @@ public final class LevelDbBackend implements Backend {
      * Makes a batch durable that fills a table by itself. LevelDB deletes its log before the system has written it, so the disk
      * gets the rows once instead of twice. Only the deleted log shows that the table was made.
      */
-    private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch rows) throws IOException {
-        db.write(rows, new WriteOptions().sync(false));
+    private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch nativeBatch) throws IOException {
+        db.write(nativeBatch, new WriteOptions().sync(false));
         var unsynced = logs();
-        makeTables();
+        flushMemtable();
         if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot make a table in " + directory);
     }
 
@@ -278,21 +277,21 @@ public final class LevelDbBackend implements Backend {
      * Compacting a range without rows writes the write buffer to a table and does nothing else. LevelDB does not report a failure
      * here, but then it refuses every later write.
      */
-    private void makeTables() throws IOException {
-        db.compactRange(BEHIND_ALL_ROWS, BEHIND_ALL_ROWS);
+    private void flushMemtable() throws IOException {
+        db.compactRange(AFTER_ALL_KEYS, AFTER_ALL_KEYS);
         disk.syncDirectory(directory.toPath());
         unsyncedBytes = 0;
     }
 
     @Override
     public long sizeBytes() {
-        var known = lastSize;
+        var known = cachedSize;
         long now = clock.nanoTime();
-        if (known != null && now - known.takenNanos < SIZE_VALID_NANOS) return known.bytes;
+        if (known != null && now - known.measuredNanos < SIZE_CACHE_TTL_NANOS) return known.bytes;
         var files = directory.listFiles();
         long bytes =
                 files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
-        lastSize = new Size(bytes, now);
+        cachedSize = new CachedSize(bytes, now);
         return bytes;
     }
 
@@ -302,9 +301,9 @@ public final class LevelDbBackend implements Backend {
         this.<@Nullable Object>guarded(() -> {
             try {
                 if (disk.usableBytes(directory.toPath()) > 2 * SPACE_FOR_COMPACTION_BYTES) {
-                    db.compactRange(prefixed(bucket, from), prefixed(bucket, to));
-                    lastSize = null;
-                    if (library == StorageEngine.LEVELDB && hasRemovals && sizeBytes() <= SMALL_BYTES) mergeAllTables();
+                    db.compactRange(withPrefix(bucket, from), withPrefix(bucket, to));
+                    cachedSize = null;
+                    if (engine == StorageEngine.LEVELDB && hasDeletions && sizeBytes() <= SMALL_BYTES) mergeAllTables();
                 }
                 return null;
             } catch (IOException e) {
@@ -318,14 +317,14 @@ public final class LevelDbBackend implements Backend {
      * buffer can stay for ever, which matters under a small quota. Two removals of keys outside all buckets overlap every table.
      */
     private void mergeAllTables() throws IOException {
-        hasRemovals = false;
+        hasDeletions = false;
         try (var ends = db.createWriteBatch()) {
             synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogVerifier
-                db.write(ends.delete(BEFORE_ALL_ROWS).delete(BEHIND_ALL_ROWS), new WriteOptions().sync(true));
+                db.write(ends.delete(BEFORE_ALL_KEYS).delete(AFTER_ALL_KEYS), new WriteOptions().sync(true));
             }
         }
-        db.compactRange(BEFORE_ALL_ROWS, BEHIND_ALL_ROWS);
-        lastSize = null;
+        db.compactRange(BEFORE_ALL_KEYS, AFTER_ALL_KEYS);
+        cachedSize = null;
     }
 
     /**
@@ -334,7 +333,7 @@ public final class LevelDbBackend implements Backend {
      */
     @Override
     public void close() {
-        if (!guard.end(closePatience)) return;
+        if (!guard.close(closeTimeout)) return;
         try {
             db.close();
         } catch (IOException e) {
@@ -347,25 +346,25 @@ public final class LevelDbBackend implements Backend {
         try {
             return call.get();
         } catch (DBException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         } finally {
             guard.exit();
         }
     }
 
-    private UncheckedIOException failed(RuntimeException e) {
-        return failed(library + " in " + directory, e);
+    private UncheckedIOException wrapFailure(RuntimeException e) {
+        return wrapFailure(engine + " in " + directory, e);
     }
 
-    private static UncheckedIOException failed(String where, Exception e) {
+    private static UncheckedIOException wrapFailure(String where, Exception e) {
         var reason = where + ": " + e.getMessage();
         var message = String.valueOf(e.getMessage());
         // LevelDB reports a table with a damaged footer as an invalid argument.
-        boolean damaged = message.contains("Corruption") || message.contains("not an sstable");
-        return new UncheckedIOException(reason, damaged ? LevelDbLogVerifier.damaged(reason) : new IOException(e));
+        boolean corrupt = message.contains("Corruption") || message.contains("not an sstable");
+        return new UncheckedIOException(reason, corrupt ? LevelDbLogVerifier.corruption(reason) : new IOException(e));
     }
 
-    private static byte[] prefixed(Bucket bucket, byte[] key) {
+    private static byte[] withPrefix(Bucket bucket, byte[] key) {
         var result = new byte[key.length + 1];
         result[0] = bucket.number();
         System.arraycopy(key, 0, result, 1, key.length);
@@ -423,13 +422,13 @@ public final class LevelDbBackend implements Backend {
             value = null;
             try {
                 if (!iterator.hasNext()) return false;
-                var row = iterator.next();
-                if (Arrays.compareUnsigned(row.getKey(), end) >= 0) return false;
-                key = Arrays.copyOfRange(row.getKey(), 1, row.getKey().length);
-                value = row.getValue();
+                var record = iterator.next();
+                if (Arrays.compareUnsigned(record.getKey(), end) >= 0) return false;
+                key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
+                value = record.getValue();
                 return true;
             } catch (RuntimeException e) { // also around what LevelDB says, by which it should be known
-                throw failed(e);
+                throw wrapFailure(e);
             }
         }
 

@@ -32,7 +32,7 @@ final class LevelDbIndexVerifier {
             var path = directory.resolve(String.format(Locale.ROOT, "%06d.sst", Long.parseLong(table.group(1))));
             try (var file = disk.openReadOnly(path)) {
                 if (!isIntact(file))
-                    throw LevelDbLogVerifier.damaged(path + " is damaged: its index has a wrong checksum");
+                    throw LevelDbLogVerifier.corruption(path + " is damaged: its index has a wrong checksum");
             } catch (NoSuchFileException merged) {
                 // LevelDB has compacted the table meanwhile. It reports a table that is really lost.
             }
@@ -53,7 +53,7 @@ final class LevelDbIndexVerifier {
             var index = read(file, offset, size + 1 + Integer.BYTES);
             var crc = new CRC32C();
             crc.update(index.slice(0, size + 1));
-            return index.getInt(size + 1) == LevelDbLogVerifier.masked(crc);
+            return index.getInt(size + 1) == LevelDbLogVerifier.maskedCrc(crc);
         } catch (InvalidProtocolBufferException malformedVarint) {
             return false;
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LevelDbLogVerifier {
     static final String SUFFIX = ".log";
     private static final int BLOCK_BYTES = 32 << 10;
-    private static final int HEAD_BYTES = 7;
+    private static final int HEADER_BYTES = 7;
     private static final int CRC_MASK = 0xa282ead8;
     private static final int FULL = 1;
     private static final int FIRST = 2;
@@ -29,7 +29,7 @@ final class LevelDbLogVerifier {
     private final Path path;
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final CRC32C crc = new CRC32C();
-    private @Nullable Long wrongAt;
+    private @Nullable Long firstInvalidOffset;
 
     private LevelDbLogVerifier(Path path) {
         this.path = path;
@@ -46,7 +46,7 @@ final class LevelDbLogVerifier {
         }
     }
 
-    static IOException damaged(String reason) {
+    static IOException corruption(String reason) {
         return new IOException(reason, new LogRollbackException(reason));
     }
 
@@ -61,33 +61,33 @@ final class LevelDbLogVerifier {
 
     private void checkBlock(long start, int length) throws IOException {
         int at = 0;
-        while (at + HEAD_BYTES <= length) {
-            boolean good = isGood(at, length);
-            if (wrongAt == null && !good) wrongAt = start + at;
-            if (wrongAt != null && good && begins(at)) {
-                throw damaged(path + " is damaged at byte " + wrongAt + ": a batch begins behind it at byte "
-                        + (start + at) + ", so no crash has torn it");
+        while (at + HEADER_BYTES <= length) {
+            boolean valid = isValidRecord(at, length);
+            if (firstInvalidOffset == null && !valid) firstInvalidOffset = start + at;
+            if (firstInvalidOffset != null && valid && startsBatch(at)) {
+                throw corruption(path + " is damaged at byte " + firstInvalidOffset
+                        + ": a batch begins behind it at byte " + (start + at) + ", so no crash has torn it");
             }
             // Behind a wrong record the next one may begin at any byte.
-            at += good ? HEAD_BYTES + payloadBytes(at) : 1;
+            at += valid ? HEADER_BYTES + payloadBytes(at) : 1;
         }
     }
 
-    private boolean isGood(int at, int length) {
+    private boolean isValidRecord(int at, int length) {
         int type = block.get(at + 6);
-        if (type < FULL || type > LAST || payloadBytes(at) > length - at - HEAD_BYTES) return false;
+        if (type < FULL || type > LAST || payloadBytes(at) > length - at - HEADER_BYTES) return false;
         crc.reset();
         crc.update(block.array(), at + 6, 1 + payloadBytes(at));
-        return block.getInt(at) == masked(crc);
+        return block.getInt(at) == maskedCrc(crc);
     }
 
     /** As LevelDB stores a checksum. */
-    static int masked(CRC32C crc) {
+    static int maskedCrc(CRC32C crc) {
         int value = (int) crc.getValue();
         return (value >>> 15 | value << 17) + CRC_MASK;
     }
 
-    private boolean begins(int at) {
+    private boolean startsBatch(int at) {
         int type = block.get(at + 6);
         return type == FULL || type == FIRST;
     }

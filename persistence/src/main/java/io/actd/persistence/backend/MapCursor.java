@@ -10,38 +10,38 @@ import org.jspecify.annotations.Nullable;
 
 /** A cursor over a sorted map in memory; rows whose value {@code visible} answers with null are passed over. */
 public final class MapCursor<V> implements Backend.Cursor {
-    private final ConcurrentNavigableMap<byte[], V> rows;
+    private final ConcurrentNavigableMap<byte[], V> records;
     private final byte @Nullable [] to;
     private final Function<V, byte @Nullable []> visible;
     private final Runnable onClose;
-    private Iterator<Map.Entry<byte[], V>> rest;
+    private Iterator<Map.Entry<byte[], V>> remaining;
     private byte @Nullable [] key;
     private byte @Nullable [] value;
     private boolean closed;
 
     /** {@code onClose} runs once. */
     public MapCursor(
-            ConcurrentNavigableMap<byte[], V> rows,
+            ConcurrentNavigableMap<byte[], V> records,
             byte[] from,
             byte @Nullable [] to,
             Function<V, byte @Nullable []> visible,
             Runnable onClose) {
-        this.rows = rows;
+        this.records = records;
         this.to = to;
         this.visible = visible;
         this.onClose = onClose;
-        this.rest = rows.tailMap(from, true).entrySet().iterator();
+        this.remaining = records.tailMap(from, true).entrySet().iterator();
     }
 
     @Override
     public boolean next() {
-        while (rest.hasNext()) {
-            var row = rest.next();
-            if (to != null && Arrays.compareUnsigned(row.getKey(), to) >= 0) break;
-            var seen = visible.apply(row.getValue());
-            if (seen == null) continue;
-            key = row.getKey();
-            value = seen;
+        while (remaining.hasNext()) {
+            var record = remaining.next();
+            if (to != null && Arrays.compareUnsigned(record.getKey(), to) >= 0) break;
+            var current = visible.apply(record.getValue());
+            if (current == null) continue;
+            key = record.getKey();
+            value = current;
             return true;
         }
         key = null;
@@ -52,7 +52,7 @@ public final class MapCursor<V> implements Backend.Cursor {
     @Override
     public void seek(byte[] target) {
         if (key == null || Arrays.compareUnsigned(target, key) > 0) {
-            rest = rows.tailMap(target, true).entrySet().iterator();
+            remaining = records.tailMap(target, true).entrySet().iterator();
         }
     }
 

@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 /** Merges several cursors into a single ascending one. Of equal keys the earlier source wins; deleted rows are hidden. */
 final class MergeCursor implements Backend.Cursor {
     private static final class Source {
-        private final Backend.Cursor rows;
+        private final Backend.Cursor cursor;
         // Null when exhausted.
         private byte @Nullable [] head;
 
-        Source(Backend.Cursor rows) {
-            this.rows = rows;
+        Source(Backend.Cursor cursor) {
+            this.cursor = cursor;
         }
 
         void advance() {
-            head = rows.next() ? rows.key() : null;
+            head = cursor.next() ? cursor.key() : null;
         }
 
         boolean isBelow(byte[] key) {
@@ -32,7 +32,7 @@ final class MergeCursor implements Backend.Cursor {
 
     /** Takes over the sources; newest first. */
     MergeCursor(List<Backend.Cursor> newestFirst) {
-        newestFirst.forEach(rows -> sources.add(new Source(rows)));
+        newestFirst.forEach(cursor -> sources.add(new Source(cursor)));
     }
 
     @Override
@@ -40,7 +40,7 @@ final class MergeCursor implements Backend.Cursor {
         do {
             leaveCurrentKey();
             current = smallest();
-        } while (current != null && current.rows.value() == WriteBuffer.DELETED);
+        } while (current != null && current.cursor.value() == WriteBuffer.DELETED);
         return current != null;
     }
 
@@ -67,13 +67,13 @@ final class MergeCursor implements Backend.Cursor {
     @Override
     public void seek(byte[] key) {
         if (!started) {
-            sources.forEach(source -> source.rows.seek(key));
+            sources.forEach(source -> source.cursor.seek(key));
             return;
         }
         if (current != null && !current.isBelow(key)) return;
         for (var source : sources) {
             if (!source.isBelow(key)) continue;
-            source.rows.seek(key);
+            source.cursor.seek(key);
             source.advance();
         }
         // All sources stand at or behind the key: the next row is the smallest of theirs, and no source must move.
@@ -87,11 +87,11 @@ final class MergeCursor implements Backend.Cursor {
 
     @Override
     public byte[] value() {
-        return Objects.requireNonNull(current, "no row").rows.value();
+        return Objects.requireNonNull(current, "no row").cursor.value();
     }
 
     @Override
     public void close() {
-        sources.forEach(source -> source.rows.close());
+        sources.forEach(source -> source.cursor.close());
     }
 }

@@ -13,12 +13,12 @@ final class NativeResourceGuard {
     private static final int ALL = Integer.MAX_VALUE;
 
     private final Semaphore permits = new Semaphore(ALL);
-    private volatile boolean ending;
+    private volatile boolean closing;
 
     /** Begins a use, or throws if the end has begun. */
     void enter() {
         // The second test is the one that counts; the first keeps new uses from delaying the end.
-        if (ending || !permits.tryAcquire()) throw new BackendClosedException();
+        if (closing || !permits.tryAcquire()) throw new BackendClosedException();
     }
 
     void exit() {
@@ -28,15 +28,15 @@ final class NativeResourceGuard {
     /**
      * Refuses new uses and waits for the present ones. True if none is left; false if it had been called before.
      *
-     * @throws IllegalStateException if some still are after {@code patience}: then nothing may be freed
+     * @throws IllegalStateException if some still are after {@code timeout}: then nothing may be freed
      */
-    boolean end(Duration patience) {
+    boolean close(Duration timeout) {
         synchronized (this) {
-            if (ending) return false;
-            ending = true;
+            if (closing) return false;
+            closing = true;
         }
         try {
-            if (permits.tryAcquire(ALL, patience.toNanos(), TimeUnit.NANOSECONDS)) return true;
+            if (permits.tryAcquire(ALL, timeout.toNanos(), TimeUnit.NANOSECONDS)) return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -39,17 +39,17 @@ final class RocksDbAdapter implements DB {
     }
 
     /** @throws DBException if a file is damaged, another process has it open, or the disk fails */
-    static DB open(File directory, Options wanted) {
+    static DB open(File directory, Options requested) {
         RocksDB.loadLibrary();
-        var cache = new LRUCache(wanted.cacheSize());
+        var cache = new LRUCache(requested.cacheSize());
         var options = new org.rocksdb.Options()
-                .setCreateIfMissing(wanted.createIfMissing())
-                .setWriteBufferSize(wanted.writeBufferSize())
+                .setCreateIfMissing(requested.createIfMissing())
+                .setWriteBufferSize(requested.writeBufferSize())
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
                 // A crash can tear the last batch only; what is wrong before it is damage.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
-                .setMaxOpenFiles(wanted.maxOpenFiles())
+                .setMaxOpenFiles(requested.maxOpenFiles())
                 .setKeepLogFileNum(LOG_FILES)
                 .setMaxLogFileSize(LOG_BYTES);
         try {
@@ -57,7 +57,7 @@ final class RocksDbAdapter implements DB {
         } catch (RocksDBException e) {
             options.close();
             cache.close();
-            throw failed(e);
+            throw wrapFailure(e);
         }
     }
 
@@ -69,20 +69,22 @@ final class RocksDbAdapter implements DB {
         try {
             call.run();
         } catch (RocksDBException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         }
     }
 
-    private static DBException failed(RocksDBException e) {
+    private static DBException wrapFailure(RocksDBException e) {
         var status = e.getStatus(); // LevelDB's messages begin with the status code too
         return new DBException(status == null ? e.getMessage() : status.getCodeString() + ": " + e.getMessage(), e);
     }
 
-    private static org.rocksdb.ReadOptions options(ReadOptions wanted) {
+    private static org.rocksdb.ReadOptions options(ReadOptions requested) {
         var options = new org.rocksdb.ReadOptions()
-                .setVerifyChecksums(wanted.verifyChecksums())
-                .setFillCache(wanted.fillCache());
-        return wanted.snapshot() instanceof Moment moment ? options.setSnapshot(moment.snapshot) : options;
+                .setVerifyChecksums(requested.verifyChecksums())
+                .setFillCache(requested.fillCache());
+        return requested.snapshot() instanceof SnapshotAdapter adapter
+                ? options.setSnapshot(adapter.snapshot)
+                : options;
     }
 
     @Override
@@ -91,11 +93,11 @@ final class RocksDbAdapter implements DB {
     }
 
     @Override
-    public byte @Nullable [] get(byte[] key, ReadOptions wanted) {
-        try (var read = options(wanted)) {
+    public byte @Nullable [] get(byte[] key, ReadOptions requested) {
+        try (var read = options(requested)) {
             return db.get(read, key);
         } catch (RocksDBException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         }
     }
 
@@ -105,8 +107,8 @@ final class RocksDbAdapter implements DB {
     }
 
     @Override
-    public DBIterator iterator(ReadOptions wanted) {
-        return new Rows(options(wanted));
+    public DBIterator iterator(ReadOptions requested) {
+        return new IteratorAdapter(options(requested));
     }
 
     @Override
@@ -126,31 +128,31 @@ final class RocksDbAdapter implements DB {
 
     @Override
     public WriteBatch createWriteBatch() {
-        return new Batch();
+        return new BatchAdapter();
     }
 
     @Override
-    public @Nullable Snapshot put(byte[] key, byte[] value, WriteOptions wanted) {
-        return write(createWriteBatch().put(key, value), wanted);
+    public @Nullable Snapshot put(byte[] key, byte[] value, WriteOptions requested) {
+        return write(createWriteBatch().put(key, value), requested);
     }
 
     @Override
-    public @Nullable Snapshot delete(byte[] key, WriteOptions wanted) {
-        return write(createWriteBatch().delete(key), wanted);
+    public @Nullable Snapshot delete(byte[] key, WriteOptions requested) {
+        return write(createWriteBatch().delete(key), requested);
     }
 
     /** A synced write makes all before it durable. */
     @Override
-    public @Nullable Snapshot write(WriteBatch updates, WriteOptions wanted) {
-        try (var write = new org.rocksdb.WriteOptions().setSync(wanted.sync())) {
-            call(() -> db.write(write, ((Batch) updates).batch));
+    public @Nullable Snapshot write(WriteBatch updates, WriteOptions requested) {
+        try (var write = new org.rocksdb.WriteOptions().setSync(requested.sync())) {
+            call(() -> db.write(write, ((BatchAdapter) updates).batch));
         }
-        return wanted.snapshot() ? getSnapshot() : null;
+        return requested.snapshot() ? getSnapshot() : null;
     }
 
     @Override
     public Snapshot getSnapshot() {
-        return new Moment(db.getSnapshot());
+        return new SnapshotAdapter(db.getSnapshot());
     }
 
     @Override
@@ -163,7 +165,7 @@ final class RocksDbAdapter implements DB {
         try {
             return db.getProperty(name);
         } catch (RocksDBException e) {
-            throw failed(e);
+            throw wrapFailure(e);
         }
     }
 
@@ -189,7 +191,7 @@ final class RocksDbAdapter implements DB {
         cache.close();
     }
 
-    private static final class Batch implements WriteBatch {
+    private static final class BatchAdapter implements WriteBatch {
         private final org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch();
 
         @Override
@@ -210,10 +212,10 @@ final class RocksDbAdapter implements DB {
         }
     }
 
-    private final class Moment implements Snapshot {
+    private final class SnapshotAdapter implements Snapshot {
         private final org.rocksdb.Snapshot snapshot;
 
-        private Moment(org.rocksdb.Snapshot snapshot) {
+        private SnapshotAdapter(org.rocksdb.Snapshot snapshot) {
             this.snapshot = snapshot;
         }
 
@@ -225,52 +227,52 @@ final class RocksDbAdapter implements DB {
     }
 
     /** Stands before the row that {@link #next} gives. */
-    private final class Rows implements DBIterator {
+    private final class IteratorAdapter implements DBIterator {
         private final org.rocksdb.ReadOptions read;
-        private final RocksIterator rows;
+        private final RocksIterator iterator;
 
-        private Rows(org.rocksdb.ReadOptions read) {
+        private IteratorAdapter(org.rocksdb.ReadOptions read) {
             this.read = read;
-            this.rows = db.newIterator(read);
+            this.iterator = db.newIterator(read);
         }
 
-        private boolean here() {
-            if (rows.isValid()) return true;
-            call(() -> rows.status()); // the end, or a damaged file
+        private boolean isValid() {
+            if (iterator.isValid()) return true;
+            call(() -> iterator.status()); // the end, or a damaged file
             return false;
         }
 
         @Override
         public void seek(byte[] key) {
-            rows.seek(key);
+            iterator.seek(key);
         }
 
         @Override
         public void seekToFirst() {
-            rows.seekToFirst();
+            iterator.seekToFirst();
         }
 
         @Override
         public void seekToLast() {
-            rows.seekToLast();
+            iterator.seekToLast();
         }
 
         @Override
         public boolean hasNext() {
-            return here();
+            return isValid();
         }
 
         @Override
         public Map.Entry<byte[], byte[]> next() {
-            var row = peekNext();
-            rows.next();
-            return row;
+            var record = peekNext();
+            iterator.next();
+            return record;
         }
 
         @Override
         public Map.Entry<byte[], byte[]> peekNext() {
-            if (!here()) throw new NoSuchElementException();
-            return Map.entry(rows.key(), rows.value());
+            if (!isValid()) throw new NoSuchElementException();
+            return Map.entry(iterator.key(), iterator.value());
         }
 
         @Override
@@ -290,7 +292,7 @@ final class RocksDbAdapter implements DB {
 
         @Override
         public void close() {
-            rows.close();
+            iterator.close();
             read.close();
         }
     }

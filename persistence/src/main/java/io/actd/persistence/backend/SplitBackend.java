@@ -24,7 +24,7 @@ public final class SplitBackend implements Backend {
     public static final String REVISIONS = "revisions";
 
     private static final byte[] FIRST = {};
-    private static final int REMOVALS_PER_WRITE = 10_000;
+    private static final int DELETIONS_PER_WRITE = 10_000;
 
     /**
      * The only row in bucket {@code key} of the main database.
@@ -37,9 +37,9 @@ public final class SplitBackend implements Backend {
         private static final byte[] KEY = {(byte) 0xff};
 
         static Watermark read(Backend main) {
-            var row = main.get(Bucket.KEY, KEY);
-            if (row == null) return new Watermark(FIRST, false);
-            return new Watermark(Arrays.copyOfRange(row, 1, row.length), row[0] != 0);
+            var record = main.get(Bucket.KEY, KEY);
+            if (record == null) return new Watermark(FIRST, false);
+            return new Watermark(Arrays.copyOfRange(record, 1, record.length), record[0] != 0);
         }
 
         WriteBatch addTo(WriteBatch batch) {
@@ -67,13 +67,13 @@ public final class SplitBackend implements Backend {
     private final Backend main;
     private final Backend revisions;
     private final Failpoints failpoints;
-    private final AtomicLong writesBegun = new AtomicLong();
+    private final AtomicLong writesStarted = new AtomicLong();
     private volatile Watermark watermark;
     /** The newest revision that {@link #get} and {@link #scan} find: the watermark, or a {@link #stage staged} row beyond it. */
     private volatile Watermark readable;
 
     // Guarded by this.
-    private boolean mayHaveLeftovers = true;
+    private boolean mayHaveOrphans = true;
     private boolean unsynced;
 
     private SplitBackend(Backend main, Backend revisions, Failpoints failpoints) {
@@ -87,20 +87,20 @@ public final class SplitBackend implements Backend {
     /**
      * Opens or creates a store of LevelDB or RocksDB.
      *
-     * @param wanted empty: the library that made the store; for a new store, the best library for this machine
-     * @param alone for a tool that fills a new store and has the disk to itself
+     * @param requested empty: the library that made the store; for a new store, the best library for this machine
+     * @param bulkLoad for a tool that fills a new store and has the disk to itself
      */
-    static Backend open(Path directory, Environment environment, Optional<StorageEngine> wanted, boolean alone) {
-        var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), wanted);
+    static Backend open(Path directory, Environment environment, Optional<StorageEngine> requested, boolean bulkLoad) {
+        var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), requested);
         Function<Path, Backend> opener = path -> {
             // The library would begin a new database there, and delete the tables that are left.
             if (main.get(Bucket.KEY, Watermark.KEY) != null
                     && StorageEngine.of(path.toFile()).isEmpty()) {
-                throw damaged(path, "its file CURRENT is missing");
+                throw corruption(path, "its file CURRENT is missing");
             }
-            return alone ? main.openAnother(path).alone() : main.openAnother(path);
+            return bulkLoad ? main.openSibling(path).forBulkLoad() : main.openSibling(path);
         };
-        return join(directory, main, opener, environment.failpoints());
+        return combine(directory, main, opener, environment.failpoints());
     }
 
     /**
@@ -110,10 +110,11 @@ public final class SplitBackend implements Backend {
      * @throws UncheckedIOException if a database can not be opened, or has lost rows
      */
     public static Backend open(Path directory, Function<Path, Backend> databases, Failpoints failpoints) {
-        return join(directory, databases.apply(directory), databases, failpoints);
+        return combine(directory, databases.apply(directory), databases, failpoints);
     }
 
-    private static Backend join(Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
+    private static Backend combine(
+            Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
         Backend revisions = null;
         try {
             // A store of an earlier version has its revisions in the main database, and keeps them there.
@@ -123,7 +124,7 @@ public final class SplitBackend implements Backend {
             revisions = opener.apply(directory.resolve(REVISIONS));
             var store = new SplitBackend(main, revisions, failpoints);
             if (store.watermark.stored && store.get(Bucket.KEY, store.watermark.newest) == null) {
-                throw damaged(directory.resolve(REVISIONS), "its newest revisions are missing");
+                throw corruption(directory.resolve(REVISIONS), "its newest revisions are missing");
             }
             return store;
         } catch (RuntimeException e) {
@@ -133,9 +134,9 @@ public final class SplitBackend implements Backend {
         }
     }
 
-    private static UncheckedIOException damaged(Path database, String how) {
-        var reason = database + " is damaged: " + how;
-        return new UncheckedIOException(reason, LevelDbLogVerifier.damaged(reason));
+    private static UncheckedIOException corruption(Path database, String detail) {
+        var reason = database + " is damaged: " + detail;
+        return new UncheckedIOException(reason, LevelDbLogVerifier.corruption(reason));
     }
 
     @Override
@@ -152,77 +153,80 @@ public final class SplitBackend implements Backend {
     @Override
     public View view() {
         while (true) {
-            long begun = writesBegun.get();
+            long started = writesStarted.get();
             var before = Watermark.read(main);
-            var ofMain = main.view();
+            var mainPart = main.view();
             View view;
             boolean sameWatermark;
             try {
                 sameWatermark = before.covers(Watermark.read(main).newest);
-                view = new SplitView(ofMain, revisions.view(), before);
+                view = new SplitView(mainPart, revisions.view(), before);
             } catch (RuntimeException e) {
-                ofMain.close();
+                mainPart.close();
                 throw e;
             }
             // Later writes may have removed revisions for a compaction that the view of the main database does not
             // know.
-            if (sameWatermark && begun == writesBegun.get()) return view;
+            if (sameWatermark && started == writesStarted.get()) return view;
             view.close();
         }
     }
 
     @Override
     public synchronized void write(WriteBatch batch, boolean sync) {
-        writesBegun.incrementAndGet();
-        if (mayHaveLeftovers) removeLeftovers();
-        var ofRevisions = new WriteBatch();
-        var ofMain = new WriteBatch();
+        writesStarted.incrementAndGet();
+        if (mayHaveOrphans) deleteOrphans();
+        var revisionsPart = new WriteBatch();
+        var mainPart = new WriteBatch();
         var newest = watermark.newest;
         boolean stored = watermark.stored;
-        for (var row : batch.rows()) {
-            (row.bucket() == Bucket.KEY ? ofRevisions : ofMain).rows().add(row);
-            if (row.bucket() != Bucket.KEY || Arrays.compareUnsigned(row.key(), newest) < 0) continue;
-            newest = row.key();
-            stored = row.value() != null;
+        for (var record : batch.mutations()) {
+            (record.bucket() == Bucket.KEY ? revisionsPart : mainPart)
+                    .mutations()
+                    .add(record);
+            if (record.bucket() != Bucket.KEY || Arrays.compareUnsigned(record.key(), newest) < 0) continue;
+            newest = record.key();
+            stored = record.value() != null;
         }
         var next = new Watermark(newest, stored);
-        if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(ofMain);
+        if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(mainPart);
         // Otherwise a crash between the two writes would look like damage.
-        if (removesNewest(ofRevisions))
+        if (deletesNewest(revisionsPart))
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
 
         boolean syncsEarlier = sync && unsynced;
-        if (!ofRevisions.isEmpty() || syncsEarlier) revisions.write(ofRevisions, sync);
+        if (!revisionsPart.isEmpty() || syncsEarlier) revisions.write(revisionsPart, sync);
         failpoints.hit("backend-after-revisions");
-        if (!ofMain.isEmpty() || syncsEarlier) main.write(ofMain, sync);
+        if (!mainPart.isEmpty() || syncsEarlier) main.write(mainPart, sync);
         watermark = next;
         if (!readable.covers(newest)) readable = next;
         unsynced = !sync;
     }
 
     @Override
-    public synchronized boolean stage(WriteBatch rows) {
-        if (mayHaveLeftovers) removeLeftovers();
-        revisions.write(rows, true);
-        readable = new Watermark(rows.rows().getLast().key(), true);
+    public synchronized boolean stage(WriteBatch records) {
+        if (mayHaveOrphans) deleteOrphans();
+        revisions.write(records, true);
+        readable = new Watermark(records.mutations().getLast().key(), true);
         return true;
     }
 
-    private boolean removesNewest(WriteBatch batch) {
-        return batch.rows().stream().anyMatch(row -> row.value() == null && Arrays.equals(row.key(), watermark.newest));
+    private boolean deletesNewest(WriteBatch batch) {
+        return batch.mutations().stream()
+                .anyMatch(record -> record.value() == null && Arrays.equals(record.key(), watermark.newest));
     }
 
     /** Removes the revisions of a write that a crash interrupted. The log may go on differently, as after --force-new-cluster. */
-    private void removeLeftovers() {
-        try (var rows = revisions.scan(Bucket.KEY, watermark.end(), null)) {
-            while (rows.next()) {
-                var removals = new WriteBatch();
-                do removals.delete(Bucket.KEY, rows.key());
-                while (removals.rows().size() < REMOVALS_PER_WRITE && rows.next());
-                revisions.write(removals, true);
+    private void deleteOrphans() {
+        try (var records = revisions.scan(Bucket.KEY, watermark.end(), null)) {
+            while (records.next()) {
+                var deletions = new WriteBatch();
+                do deletions.delete(Bucket.KEY, records.key());
+                while (deletions.mutations().size() < DELETIONS_PER_WRITE && records.next());
+                revisions.write(deletions, true);
             }
         }
-        mayHaveLeftovers = false;
+        mayHaveOrphans = false;
     }
 
     @Override

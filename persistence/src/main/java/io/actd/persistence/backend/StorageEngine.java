@@ -38,16 +38,16 @@ public enum StorageEngine {
     private static final boolean HAS_LEVELDB = System.getProperty("os.name").equals("Linux")
             && System.getProperty("os.arch").equals("amd64");
 
-    private final String title;
+    private final String displayName;
 
-    StorageEngine(String title) {
-        this.title = title;
+    StorageEngine(String displayName) {
+        this.displayName = displayName;
     }
 
     abstract DB open(File directory, Options options) throws IOException;
 
     /** The library for new stores on this machine. */
-    static StorageEngine ofThisMachine() {
+    static StorageEngine platformDefault() {
         return HAS_LEVELDB ? LEVELDB : ROCKSDB;
     }
 
@@ -59,6 +59,6 @@ public enum StorageEngine {
 
     @Override
     public String toString() {
-        return title;
+        return displayName;
     }
 }

@@ -12,23 +12,23 @@ public final class WriteBatch {
      * @param value null to delete
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Row(Bucket bucket, byte[] key, byte @Nullable [] value) {}
+    public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value) {}
 
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Mutation> mutations = new ArrayList<>();
 
     public void put(Bucket bucket, byte[] key, byte[] value) {
-        rows.add(new Row(bucket, key, value));
+        mutations.add(new Mutation(bucket, key, value));
     }
 
     public void delete(Bucket bucket, byte[] key) {
-        rows.add(new Row(bucket, key, null));
+        mutations.add(new Mutation(bucket, key, null));
     }
 
-    public List<Row> rows() {
-        return rows;
+    public List<Mutation> mutations() {
+        return mutations;
     }
 
     public boolean isEmpty() {
-        return rows.isEmpty();
+        return mutations.isEmpty();
     }
 }

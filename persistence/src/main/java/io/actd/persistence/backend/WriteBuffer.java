@@ -20,32 +20,32 @@ final class WriteBuffer {
     /** Stands for a deleted row; recognised by identity. */
     static final byte[] DELETED = new byte[0];
 
-    private static final int ROW_OVERHEAD_BYTES = 8;
-    private static final int ROW_HEAP_BYTES = 80;
-    private final Map<Bucket, Rows> buckets = new EnumMap<>(Bucket.class);
-    private final AtomicLong rowCount = new AtomicLong();
+    private static final int RECORD_OVERHEAD_BYTES = 8;
+    private static final int RECORD_HEAP_BYTES = 80;
+    private final Map<Bucket, BucketBuffer> buckets = new EnumMap<>(Bucket.class);
+    private final AtomicLong recordCount = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean empty = true;
 
-    private static final class Rows {
+    private static final class BucketBuffer {
         private final AppendOnlyRecords appended = new AppendOnlyRecords();
-        private final ConcurrentSkipListMap<byte[], byte[]> others =
+        private final ConcurrentSkipListMap<byte[], byte[]> outOfOrder =
                 new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
         /** Returns the replaced value if that was in the map. */
         byte @Nullable [] put(byte[] key, byte[] value) {
-            if (value != DELETED && others.isEmpty() && appended.append(key, value)) return null;
-            return others.put(key, value);
+            if (value != DELETED && outOfOrder.isEmpty() && appended.append(key, value)) return null;
+            return outOfOrder.put(key, value);
         }
 
         byte @Nullable [] get(byte[] key) {
-            var value = others.isEmpty() ? null : others.get(key);
+            var value = outOfOrder.isEmpty() ? null : outOfOrder.get(key);
             return value != null ? value : appended.get(key);
         }
 
         void addTo(WriteBatch batch, Bucket bucket) {
             appended.addTo(batch, bucket);
-            others.forEach((key, value) -> {
+            outOfOrder.forEach((key, value) -> {
                 if (value == DELETED) {
                     batch.delete(bucket, key);
                 } else {
@@ -56,10 +56,10 @@ final class WriteBuffer {
     }
 
     WriteBuffer() {
-        for (var bucket : Bucket.values()) buckets.put(bucket, new Rows());
+        for (var bucket : Bucket.values()) buckets.put(bucket, new BucketBuffer());
     }
 
-    private Rows rows(Bucket bucket) {
+    private BucketBuffer bufferOf(Bucket bucket) {
         return Objects.requireNonNull(buckets.get(bucket));
     }
 
@@ -67,31 +67,32 @@ final class WriteBuffer {
     void put(Bucket bucket, byte[] key, byte[] value) {
         if (empty) empty = false;
         long added = size(key, value);
-        var replaced = rows(bucket).put(key, value);
+        var replaced = bufferOf(bucket).put(key, value);
         if (replaced != null) added -= size(key, replaced);
-        else rowCount.setRelease(rowCount.getPlain() + 1);
+        else recordCount.setRelease(recordCount.getPlain() + 1);
         bytes.setRelease(bytes.getPlain() + added);
     }
 
     private static long size(byte[] key, byte[] value) {
-        return (long) key.length + value.length + ROW_OVERHEAD_BYTES;
+        return (long) key.length + value.length + RECORD_OVERHEAD_BYTES;
     }
 
     /** Null: nothing known here; {@link #DELETED}: surely absent. */
     byte @Nullable [] get(Bucket bucket, byte[] key) {
-        return rows(bucket).get(key);
+        return bufferOf(bucket).get(key);
     }
 
     /** Adds the cursors that are not empty, the overriding one first. */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
-        var rows = rows(bucket);
-        if (!rows.others.isEmpty()) cursors.add(new MapCursor<>(rows.others, from, to, Function.identity(), () -> {}));
-        if (rows.appended.size() > 0) cursors.add(rows.appended.cursor(from, to));
+        var bufferOf = bufferOf(bucket);
+        if (!bufferOf.outOfOrder.isEmpty())
+            cursors.add(new MapCursor<>(bufferOf.outOfOrder, from, to, Function.identity(), () -> {}));
+        if (bufferOf.appended.size() > 0) cursors.add(bufferOf.appended.cursor(from, to));
     }
 
     WriteBatch toBatch() {
         var batch = new WriteBatch();
-        buckets.forEach((bucket, rows) -> rows.addTo(batch, bucket));
+        buckets.forEach((bucket, bufferOf) -> bufferOf.addTo(batch, bucket));
         return batch;
     }
 
@@ -101,7 +102,7 @@ final class WriteBuffer {
 
     /** The heap that the rows take, including their {@link WriteBatch} during a flush. */
     long heapBytes() {
-        return bytes() + ROW_HEAP_BYTES * rowCount.getAcquire();
+        return bytes() + RECORD_HEAP_BYTES * recordCount.getAcquire();
     }
 
     long bytes() {

@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoltFile implements Closeable {
     /** Page sizes that systems have (spec FM-54). */
-    private static final int SMALLEST_PAGE = 1024;
+    private static final int MIN_PAGE_BYTES = 1024;
 
-    private static final int LARGEST_PAGE = SMALLEST_PAGE << 14;
+    private static final int MAX_PAGE_BYTES = MIN_PAGE_BYTES << 14;
 
-    private static final int BUCKET_HEAD_BYTES = 16;
+    private static final int BUCKET_HEADER_BYTES = 16;
     private static final int READ_AHEAD_BYTES = 64 << 10;
 
     /** With two children a branch this is more than any file has. */
-    private static final int MOST_LEVELS = 64;
+    private static final int MAX_DEPTH = 64;
 
     /** Takes the rows of a bucket. */
     @FunctionalInterface
-    public interface Rows {
-        void row(byte[] key, byte[] value) throws IOException;
+    public interface RecordConsumer {
+        void accept(byte[] key, byte[] value) throws IOException;
     }
 
     /**
@@ -42,24 +42,24 @@ public final class BoltFile implements Closeable {
      *
      * @param rootPage 0 if it is inline
      * @param inline the page that stands in the value, behind its head
-     * @param foundAt page of the item
+     * @param parentPage page of the item
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Tree(long rootPage, byte[] inline, long foundAt) {}
+    private record Tree(long rootPage, byte[] inline, long parentPage) {}
 
     private final FileChannel file;
     private final MetaPage meta;
-    private final BitSet seen = new BitSet();
+    private final BitSet visitedPages = new BitSet();
     private int level;
     /** The bytes read last. Pages still in use are slices of this buffer, so it is never reused. */
-    private ByteBuffer ahead = ByteBuffer.allocate(0);
+    private ByteBuffer readAhead = ByteBuffer.allocate(0);
 
-    private long aheadFrom;
+    private long readAheadOffset;
     private final TreeMap<String, Tree> buckets = new TreeMap<>();
 
     private BoltFile(FileChannel file) throws IOException {
         this.file = file;
-        this.meta = lastMeta(file);
+        this.meta = latestMeta(file);
         long missing = sizeBytes() - file.size();
         if (missing > 0) {
             throw new CorruptBoltFileException(
@@ -84,22 +84,22 @@ public final class BoltFile implements Closeable {
         }
     }
 
-    private static MetaPage lastMeta(FileChannel file) throws IOException {
+    private static MetaPage latestMeta(FileChannel file) throws IOException {
         var first = meta(file, 0);
         MetaPage second = null;
         // The first page gives the place of the second; without a valid first page, every possible place is tried.
-        for (int size = SMALLEST_PAGE; size <= LARGEST_PAGE && second == null; size *= 2) {
+        for (int size = MIN_PAGE_BYTES; size <= MAX_PAGE_BYTES && second == null; size *= 2) {
             if (first == null || first.pageBytes() == size) second = meta(file, size);
         }
-        var last = first == null || (second != null && second.transaction() > first.transaction()) ? second : first;
+        var last = first == null || (second != null && second.txid() > first.txid()) ? second : first;
         if (last == null)
             throw new CorruptBoltFileException("not a file of bbolt: neither of its first two pages is valid");
-        boolean sound = Integer.bitCount(last.pageBytes()) == 1
-                && last.pageBytes() >= SMALLEST_PAGE
-                && last.pageBytes() <= LARGEST_PAGE
+        boolean plausible = Integer.bitCount(last.pageBytes()) == 1
+                && last.pageBytes() >= MIN_PAGE_BYTES
+                && last.pageBytes() <= MAX_PAGE_BYTES
                 && last.pages() > 2
-                && last.pages() <= Long.MAX_VALUE / LARGEST_PAGE;
-        if (!sound) throw new CorruptBoltFileException(0, "impossible sizes: " + last);
+                && last.pages() <= Long.MAX_VALUE / MAX_PAGE_BYTES;
+        if (!plausible) throw new CorruptBoltFileException(0, "impossible sizes: " + last);
         return last;
     }
 
@@ -119,7 +119,7 @@ public final class BoltFile implements Closeable {
      * of the last one alone; the transaction after that does not.
      */
     public boolean isUnchanged() throws IOException {
-        return lastMeta(file).transaction() == meta.transaction();
+        return latestMeta(file).txid() == meta.txid();
     }
 
     /** Names of its buckets, ascending. */
@@ -132,42 +132,43 @@ public final class BoltFile implements Closeable {
      *
      * @throws CorruptBoltFileException at the first page that is damaged; the rows before it have been told
      */
-    public void read(String bucket, Rows rows) throws IOException {
+    public void read(String bucket, RecordConsumer records) throws IOException {
         var tree = buckets.get(bucket);
         if (tree == null) return;
         if (tree.rootPage != 0) {
-            read(page(tree.rootPage, tree.foundAt), tree.rootPage, null, null, rows);
+            read(page(tree.rootPage, tree.parentPage), tree.rootPage, null, null, records);
         } else {
-            read(new Page(tree.foundAt, ByteBuffer.wrap(tree.inline)), tree.foundAt, null, null, rows);
+            read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), tree.parentPage, null, null, records);
         }
         // It may be read again.
-        seen.clear();
+        visitedPages.clear();
     }
 
     private void readBuckets() throws IOException {
         read(page(meta.rootPage(), 0), meta.rootPage(), null, null, (name, value) -> {
-            if (value.length < BUCKET_HEAD_BYTES)
+            if (value.length < BUCKET_HEADER_BYTES)
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket without root");
             long root = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN).getLong();
-            var inline = Arrays.copyOfRange(value, BUCKET_HEAD_BYTES, value.length);
-            if (root == 0 && inline.length < Page.HEAD_BYTES) {
+            var inline = Arrays.copyOfRange(value, BUCKET_HEADER_BYTES, value.length);
+            if (root == 0 && inline.length < Page.HEADER_BYTES) {
                 throw new CorruptBoltFileException(meta.rootPage(), "a bucket of " + value.length + " bytes");
             }
             buckets.put(new String(name, StandardCharsets.UTF_8), new Tree(root, inline, meta.rootPage()));
         });
-        seen.clear();
+        visitedPages.clear();
     }
 
     /**
      * @param from no key is smaller, null for any
      * @param to every key is smaller, null for any
      */
-    private void read(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, Rows rows) throws IOException {
+    private void read(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
+            throws IOException {
         if (page.isLeaf()) {
-            readLeaf(page, id, from, to, rows);
+            readLeaf(page, id, from, to, records);
             return;
         }
-        if (++level > MOST_LEVELS) throw new CorruptBoltFileException(id, "the tree is too deep");
+        if (++level > MAX_DEPTH) throw new CorruptBoltFileException(id, "the tree is too deep");
         byte[] before = null;
         for (int i = 0; i < page.count(); i++) {
             var key = page.key(i);
@@ -178,26 +179,27 @@ public final class BoltFile implements Closeable {
             if (!ordered) throw outOfOrder(id, i);
             long child = page.child(i);
             var next = i + 1 < page.count() ? page.key(i + 1) : to;
-            read(page(child, id), child, i == 0 ? from : key, next, rows);
+            read(page(child, id), child, i == 0 ? from : key, next, records);
             before = key;
         }
         level--;
     }
 
-    private static void readLeaf(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, Rows rows)
+    private static void readLeaf(
+            Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
             throws IOException {
         var before = from;
         for (int i = 0; i < page.count(); i++) {
             var key = page.key(i);
             boolean ordered = before == null || Arrays.compareUnsigned(before, key) < (i == 0 ? 1 : 0);
             if (!ordered || (to != null && Arrays.compareUnsigned(key, to) >= 0)) throw outOfOrder(id, i);
-            rows.row(key, page.value(i));
+            records.accept(key, page.value(i));
             before = key;
         }
     }
 
-    private static CorruptBoltFileException outOfOrder(long page, int item) {
-        return new CorruptBoltFileException(page, "item " + item + " is out of order");
+    private static CorruptBoltFileException outOfOrder(long page, int element) {
+        return new CorruptBoltFileException(page, "item " + element + " is out of order");
     }
 
     /** Reads a page with what it flows over to. */
@@ -213,8 +215,8 @@ public final class BoltFile implements Closeable {
         }
         if (overflow >= meta.pages() - id) throw new CorruptBoltFileException(id, "it flows over the end of the file");
         for (long i = id; i <= id + overflow; i++) {
-            if (seen.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it belongs to two places");
-            seen.set((int) i);
+            if (visitedPages.get(Math.toIntExact(i))) throw new CorruptBoltFileException(i, "it belongs to two places");
+            visitedPages.set((int) i);
         }
         long size = (overflow + 1) * meta.pageBytes();
         if (size > Integer.MAX_VALUE - 8) throw new CorruptBoltFileException(id, "it is " + size + " bytes long");
@@ -223,20 +225,20 @@ public final class BoltFile implements Closeable {
 
     private ByteBuffer bytes(long page, int size) throws IOException {
         long at = page * meta.pageBytes();
-        long from = at - aheadFrom;
-        if (from < 0 || from + size > ahead.limit()) {
+        long from = at - readAheadOffset;
+        if (from < 0 || from + size > readAhead.limit()) {
             // Reads ahead if pages are read one behind the other: single reads would take most of the time.
-            long more = from == ahead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
+            long more = from == readAhead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
             var bytes = ByteBuffer.allocate((int) Math.max(size, more));
             while (bytes.hasRemaining()) {
                 if (file.read(bytes, at + bytes.position()) < 0)
                     throw new CorruptBoltFileException(page, "the file ends here");
             }
-            ahead = bytes.flip();
-            aheadFrom = at;
+            readAhead = bytes.flip();
+            readAheadOffset = at;
             from = 0;
         }
-        return ahead.slice((int) from, size).order(ByteOrder.LITTLE_ENDIAN);
+        return readAhead.slice((int) from, size).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     @Override

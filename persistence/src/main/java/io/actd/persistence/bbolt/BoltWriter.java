@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * does not grow with the file.
  *
  * <p>The first pages say how many there are and where the buckets are listed. So the number is settled at the beginning, large
- * enough ({@link #mostPages}, or {@link #pages} after a rehearsal into nothing); the list is the last page, and what lies between
+ * enough ({@link #maxPages}, or {@link #pages} after a rehearsal into nothing); the list is the last page, and what lies between
  * it and the rows is free. bbolt would write pages of 4 KiB; ours flow over to {@value #LEAF_BYTES} bytes, which wastes less and
  * is read as well.
  *
@@ -32,23 +32,23 @@ public final class BoltWriter {
     private final OutputStream out;
     private final long pages;
     private long nextPage = FIRST_PAGE;
-    private final Items buckets = new Items();
+    private final Elements buckets = new Elements();
     private byte @Nullable [] bucket;
-    private Items leaf = new Items();
+    private Elements leaf = new Elements();
     private byte @Nullable [] lastKey;
     /** Above the leaves, the lowest first. */
     private final List<Branches> levels = new ArrayList<>();
 
     /** Of a leaf, or of one level of branches; values of branches are page ids. */
-    private static final class Items {
+    private static final class Elements {
         private final List<byte[]> keys = new ArrayList<>();
         private final List<byte[]> values = new ArrayList<>();
-        private long bytes = Page.HEAD_BYTES;
+        private long bytes = Page.HEADER_BYTES;
 
         void add(byte[] key, byte[] value) {
             keys.add(key);
             values.add(value);
-            bytes += Page.ITEM_BYTES + key.length + value.length;
+            bytes += Page.ELEMENT_BYTES + key.length + value.length;
         }
     }
 
@@ -59,10 +59,10 @@ public final class BoltWriter {
         private boolean written;
 
         /** How many make a full page; 0 if there are not so many yet. */
-        int full() {
-            int bytes = Page.HEAD_BYTES;
+        int fullPageChildren() {
+            int bytes = Page.HEADER_BYTES;
             for (int i = 0; i < keys.size() - 2; i++) {
-                bytes += Page.ITEM_BYTES + keys.get(i).length;
+                bytes += Page.ELEMENT_BYTES + keys.get(i).length;
                 if (bytes > PAGE_BYTES && i >= 2) return i;
             }
             return 0;
@@ -80,54 +80,54 @@ public final class BoltWriter {
     }
 
     /** Writes nothing, to learn from {@link #pages} how long a file becomes. */
-    public static BoltWriter rehearsal() throws IOException {
+    public static BoltWriter dryRun() throws IOException {
         return new BoltWriter(OutputStream.nullOutputStream(), Long.MAX_VALUE / PAGE_BYTES);
     }
 
     /**
      * How many pages a bucket takes at most.
      *
-     * @param rowBytes of keys and values together
-     * @param longestKey in bytes
+     * @param recordBytes of keys and values together
+     * @param maxKeyBytes in bytes
      */
-    public static long mostPages(long rows, long rowBytes, int longestKey) {
-        long bytes = rowBytes + rows * Page.ITEM_BYTES;
-        long leaves = bytes / (LEAF_BYTES - Page.HEAD_BYTES) + 1;
-        long leafPages = (bytes + leaves * Page.HEAD_BYTES) / PAGE_BYTES + leaves;
+    public static long maxPages(long records, long recordBytes, int maxKeyBytes) {
+        long bytes = recordBytes + records * Page.ELEMENT_BYTES;
+        long leaves = bytes / (LEAF_BYTES - Page.HEADER_BYTES) + 1;
+        long leafPages = (bytes + leaves * Page.HEADER_BYTES) / PAGE_BYTES + leaves;
         // Each level of branches has fewer than the one below, by the number of children.
-        long children = Math.max(2, (PAGE_BYTES - Page.HEAD_BYTES) / (Page.ITEM_BYTES + longestKey));
+        long children = Math.max(2, (PAGE_BYTES - Page.HEADER_BYTES) / (Page.ELEMENT_BYTES + maxKeyBytes));
         long branchPages = 0;
         for (long level = leaves; level > 1; level /= children) {
-            branchPages += (level / children + 2) * (1 + 3L * (Page.ITEM_BYTES + longestKey) / PAGE_BYTES);
+            branchPages += (level / children + 2) * (1 + 3L * (Page.ELEMENT_BYTES + maxKeyBytes) / PAGE_BYTES);
         }
         return leafPages + branchPages;
     }
 
     /** Ends the last bucket, and tells how many pages are needed for what was written so far. */
     public long pages() throws IOException {
-        endBucket();
+        finishBucket();
         return nextPage + ROOT_PAGES;
     }
 
     /** Ends the bucket before and begins another one. */
     public void bucket(byte[] name) throws IOException {
-        endBucket();
+        finishBucket();
         bucket = name;
     }
 
     /** The next row of the bucket; its key is above all before. The arrays are kept for a while. */
-    public void row(byte[] key, byte[] value) throws IOException {
+    public void put(byte[] key, byte[] value) throws IOException {
         if (key.length == 0 || (lastKey != null && Arrays.compareUnsigned(lastKey, key) >= 0)) {
             throw new IllegalArgumentException("rows out of order");
         }
         lastKey = key;
         leaf.add(key, value);
-        if (leaf.bytes >= LEAF_BYTES) endLeaf();
+        if (leaf.bytes >= LEAF_BYTES) finishLeaf();
     }
 
-    private void endLeaf() throws IOException {
+    private void finishLeaf() throws IOException {
         var ended = leaf;
-        leaf = new Items();
+        leaf = new Elements();
         long page = write(Page.LEAF, ended, 0);
         addChild(0, ended.keys.isEmpty() ? ZEROS : ended.keys.getFirst(), page);
     }
@@ -137,7 +137,7 @@ public final class BoltWriter {
         var branches = levels.get(level);
         branches.keys.add(firstKey);
         branches.children.add(page);
-        int full = branches.full();
+        int full = branches.fullPageChildren();
         if (full > 0) writeBranch(level, full);
     }
 
@@ -146,30 +146,30 @@ public final class BoltWriter {
         var keys = branches.keys.subList(0, children);
         var ids = branches.children.subList(0, children);
         var first = keys.getFirst();
-        long bytes = Page.HEAD_BYTES;
-        for (var key : keys) bytes += Page.ITEM_BYTES + key.length;
-        long page = begin(Page.BRANCH, children, bytes);
-        var items = items(children);
-        int position = Page.ITEM_BYTES * children;
+        long bytes = Page.HEADER_BYTES;
+        for (var key : keys) bytes += Page.ELEMENT_BYTES + key.length;
+        long page = writePageHeader(Page.BRANCH, children, bytes);
+        var elements = elements(children);
+        int position = Page.ELEMENT_BYTES * children;
         for (int i = 0; i < children; i++) {
-            items.putInt(position - Page.ITEM_BYTES * i)
+            elements.putInt(position - Page.ELEMENT_BYTES * i)
                     .putInt(keys.get(i).length)
                     .putLong(ids.get(i));
             position += keys.get(i).length;
         }
-        out.write(items.array());
+        out.write(elements.array());
         for (var key : keys) out.write(key);
-        end(bytes);
+        padPage(bytes);
         keys.clear();
         ids.clear();
         branches.written = true;
         addChild(level + 1, first, page);
     }
 
-    private void endBucket() throws IOException {
+    private void finishBucket() throws IOException {
         var name = bucket;
         if (name == null) return;
-        if (!leaf.keys.isEmpty() || levels.isEmpty()) endLeaf();
+        if (!leaf.keys.isEmpty() || levels.isEmpty()) finishLeaf();
         int level = 0;
         while (levels.get(level).written || levels.get(level).children.size() > 1) {
             writeBranch(level, levels.get(level).children.size());
@@ -177,7 +177,7 @@ public final class BoltWriter {
         }
         // The root page of the bucket, and its sequence, which etcd never uses.
         long root = levels.get(level).children.getFirst();
-        buckets.add(name, numbers(16).putLong(root).putLong(0).array());
+        buckets.add(name, littleEndian(16).putLong(root).putLong(0).array());
         levels.clear();
         lastKey = null;
         bucket = null;
@@ -201,61 +201,61 @@ public final class BoltWriter {
         return false;
     }
 
-    private static Items sorted(Items buckets) {
+    private static Elements sorted(Elements buckets) {
         var order = new ArrayList<Integer>();
         for (int i = 0; i < buckets.keys.size(); i++) order.add(i);
         order.sort((a, b) -> Arrays.compareUnsigned(buckets.keys.get(a), buckets.keys.get(b)));
-        var sorted = new Items();
+        var sorted = new Elements();
         for (int i : order) sorted.add(buckets.keys.get(i), buckets.values.get(i));
         return sorted;
     }
 
-    private long write(int kind, Items content, int flags) throws IOException {
+    private long write(int kind, Elements content, int flags) throws IOException {
         int count = content.keys.size();
-        long page = begin(kind, count, content.bytes);
-        var items = items(count);
-        int position = Page.ITEM_BYTES * count;
+        long page = writePageHeader(kind, count, content.bytes);
+        var elements = elements(count);
+        int position = Page.ELEMENT_BYTES * count;
         for (int i = 0; i < count; i++) {
             int keyBytes = content.keys.get(i).length;
             int valueBytes = content.values.get(i).length;
-            items.putInt(flags)
-                    .putInt(position - Page.ITEM_BYTES * i)
+            elements.putInt(flags)
+                    .putInt(position - Page.ELEMENT_BYTES * i)
                     .putInt(keyBytes)
                     .putInt(valueBytes);
             position += keyBytes + valueBytes;
         }
-        out.write(items.array());
+        out.write(elements.array());
         for (int i = 0; i < count; i++) {
             out.write(content.keys.get(i));
             out.write(content.values.get(i));
         }
-        end(content.bytes);
+        padPage(content.bytes);
         return page;
     }
 
-    private static ByteBuffer items(int count) {
-        return numbers(Page.ITEM_BYTES * count);
+    private static ByteBuffer elements(int count) {
+        return littleEndian(Page.ELEMENT_BYTES * count);
     }
 
-    private static ByteBuffer numbers(int bytes) {
+    private static ByteBuffer littleEndian(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private long begin(int kind, int count, long bytes) throws IOException {
+    private long writePageHeader(int kind, int count, long bytes) throws IOException {
         long page = nextPage;
-        long taken = (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
-        nextPage += taken;
+        long pageCount = (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
+        nextPage += pageCount;
         if (nextPage > pages) throw new IllegalStateException("more than " + pages + " pages");
-        out.write(numbers(Page.HEAD_BYTES)
+        out.write(littleEndian(Page.HEADER_BYTES)
                 .putLong(page)
                 .putShort((short) kind)
                 .putShort((short) count)
-                .putInt((int) taken - 1)
+                .putInt((int) pageCount - 1)
                 .array());
         return page;
     }
 
-    private void end(long bytes) throws IOException {
+    private void padPage(long bytes) throws IOException {
         out.write(ZEROS, 0, (int) (-bytes & PAGE_BYTES - 1));
     }
 }

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rootPage where the tree of the buckets begins
  * @param pages how many pages the file has in use; bytes behind them mean nothing
- * @param transaction number of the last one written
+ * @param txid number of the last one written
  */
-record MetaPage(int pageBytes, long rootPage, long pages, long transaction) {
-    static final int BYTES = Page.HEAD_BYTES + 64;
+record MetaPage(int pageBytes, long rootPage, long pages, long txid) {
+    static final int BYTES = Page.HEADER_BYTES + 64;
 
     private static final int MAGIC = 0xED0CDAED;
     private static final int VERSION = 2;
     private static final long NO_FREELIST = -1;
-    private static final int CHECKED_BYTES = 56;
+    private static final int CHECKSUMMED_BYTES = 56;
 
     /** A whole page. */
     byte[] encode(int page) {
@@ -25,7 +25,7 @@ record MetaPage(int pageBytes, long rootPage, long pages, long transaction) {
         bytes.putLong(page).putShort((short) Page.META).putShort((short) 0).putInt(0);
         bytes.putInt(MAGIC).putInt(VERSION).putInt(pageBytes).putInt(0);
         bytes.putLong(rootPage).putLong(0);
-        bytes.putLong(NO_FREELIST).putLong(pages).putLong(transaction);
+        bytes.putLong(NO_FREELIST).putLong(pages).putLong(txid);
         bytes.putLong(checksum(bytes));
         return bytes.array();
     }
@@ -33,11 +33,11 @@ record MetaPage(int pageBytes, long rootPage, long pages, long transaction) {
     /** Null if it is not one, or damaged. */
     static @Nullable MetaPage decode(ByteBuffer page) {
         var bytes = page.order(ByteOrder.LITTLE_ENDIAN);
-        int at = Page.HEAD_BYTES;
+        int at = Page.HEADER_BYTES;
         boolean valid = bytes.remaining() >= BYTES
                 && bytes.getInt(at) == MAGIC
                 && bytes.getInt(at + 4) == VERSION
-                && bytes.getLong(at + CHECKED_BYTES) == checksum(bytes);
+                && bytes.getLong(at + CHECKSUMMED_BYTES) == checksum(bytes);
         if (!valid) return null;
         return new MetaPage(
                 bytes.getInt(at + 8), bytes.getLong(at + 16), bytes.getLong(at + 40), bytes.getLong(at + 48));
@@ -46,8 +46,8 @@ record MetaPage(int pageBytes, long rootPage, long pages, long transaction) {
     /** FNV-1a, 64 bits. */
     private static long checksum(ByteBuffer page) {
         long hash = 0xcbf29ce484222325L;
-        for (int i = 0; i < CHECKED_BYTES; i++) {
-            hash ^= page.get(Page.HEAD_BYTES + i) & 0xff;
+        for (int i = 0; i < CHECKSUMMED_BYTES; i++) {
+            hash ^= page.get(Page.HEADER_BYTES + i) & 0xff;
             hash *= 0x100000001b3L;
         }
         return hash;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /** A page of a tree as read, its overflow included (spec FM-52, FM-55). */
 final class Page {
-    static final int HEAD_BYTES = 16;
-    static final int ITEM_BYTES = 16;
+    static final int HEADER_BYTES = 16;
+    static final int ELEMENT_BYTES = 16;
     static final int BRANCH = 0x01;
     static final int LEAF = 0x02;
     static final int META = 0x04;
@@ -29,14 +29,14 @@ final class Page {
         this.array = bytes.array();
         this.from = bytes.arrayOffset();
         this.length = bytes.limit();
-        int flags = number(8) & 0xffff;
+        int flags = intAt(8) & 0xffff;
         if (flags != BRANCH && flags != LEAF) {
             throw new CorruptBoltFileException(
                     id, "neither branch nor leaf, but flags 0x" + Integer.toHexString(flags));
         }
         this.leaf = flags == LEAF;
-        this.count = number(10) & 0xffff;
-        if (HEAD_BYTES + (long) ITEM_BYTES * count > length) {
+        this.count = intAt(10) & 0xffff;
+        if (HEADER_BYTES + (long) ELEMENT_BYTES * count > length) {
             throw new CorruptBoltFileException(id, count + " items do not fit into " + length + " bytes");
         }
     }
@@ -45,7 +45,7 @@ final class Page {
      * Four bytes, or the two at the end of a page's head with some behind them. Plain code, so that it is fast at once in a short
      * program.
      */
-    private int number(int at) {
+    private int intAt(int at) {
         int i = from + at;
         return (array[i] & 0xff) | (array[i + 1] & 0xff) << 8 | (array[i + 2] & 0xff) << 16 | array[i + 3] << 24;
     }
@@ -58,33 +58,35 @@ final class Page {
         return count;
     }
 
-    private int item(int i) {
-        return HEAD_BYTES + ITEM_BYTES * i;
+    private int element(int i) {
+        return HEADER_BYTES + ELEMENT_BYTES * i;
     }
 
     byte[] key(int i) throws CorruptBoltFileException {
-        int item = item(i);
-        return leaf ? copy(item, number(item + 4), 0, number(item + 8)) : copy(item, number(item), 0, number(item + 4));
+        int element = element(i);
+        return leaf
+                ? copy(element, intAt(element + 4), 0, intAt(element + 8))
+                : copy(element, intAt(element), 0, intAt(element + 4));
     }
 
     /** Of a leaf. */
     byte[] value(int i) throws CorruptBoltFileException {
-        int item = item(i);
-        return copy(item, number(item + 4), number(item + 8), number(item + 12));
+        int element = element(i);
+        return copy(element, intAt(element + 4), intAt(element + 8), intAt(element + 12));
     }
 
     /** Of a branch. */
     long child(int i) {
-        return Integer.toUnsignedLong(number(item(i) + 8)) | (long) number(item(i) + 12) << 32;
+        return Integer.toUnsignedLong(intAt(element(i) + 8)) | (long) intAt(element(i) + 12) << 32;
     }
 
     /** Positions count from the item; all sizes are unsigned. */
-    private byte[] copy(int item, int position, int skipped, int size) throws CorruptBoltFileException {
-        long begin = item + Integer.toUnsignedLong(position) + Integer.toUnsignedLong(skipped);
+    private byte[] copy(int element, int position, int skipped, int size) throws CorruptBoltFileException {
+        long begin = element + Integer.toUnsignedLong(position) + Integer.toUnsignedLong(skipped);
         long end = begin + Integer.toUnsignedLong(size);
         if (end > length) {
             throw new CorruptBoltFileException(
-                    id, "item " + (item - HEAD_BYTES) / ITEM_BYTES + " reaches beyond the page");
+                    id, "item " + (element - HEADER_BYTES) / ELEMENT_BYTES + " reaches beyond the page");
         }
         return Arrays.copyOfRange(array, from + (int) begin, from + (int) end);
     }

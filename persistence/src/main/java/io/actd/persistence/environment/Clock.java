@@ -16,7 +16,7 @@ public interface Clock {
      * Runs a task after this delay, on an idle machine less than a millisecond late. It is for delays that are too short for
      * an actor system's timers, which have steps of 10 ms. The task must be short, and runs on any thread.
      */
-    void after(Duration delay, Runnable task);
+    void schedule(Duration delay, Runnable task);
 
     /** The clock of the machine. */
     static Clock system() {
@@ -32,7 +32,7 @@ public interface Clock {
             }
 
             @Override
-            public void after(Duration delay, Runnable task) {
+            public void schedule(Duration delay, Runnable task) {
                 CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                         .execute(task);
             }

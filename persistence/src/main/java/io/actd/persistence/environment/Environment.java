@@ -13,10 +13,10 @@ import java.util.random.RandomGenerator;
  * @param memory limits of memory
  */
 public record Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints, MemoryBudgets memory) {
-    private static final long USUAL_HEAP_BYTES = 1L << 30;
+    private static final long DEFAULT_HEAP_BYTES = 1L << 30;
 
     /** With the limits of a heap of 1 GiB, whatever the heap of this process. */
     public Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints) {
-        this(clock, disk, random, failpoints, MemoryBudgets.ofHeap(USUAL_HEAP_BYTES));
+        this(clock, disk, random, failpoints, MemoryBudgets.ofHeap(DEFAULT_HEAP_BYTES));
     }
 }

@@ -21,16 +21,16 @@ public final class Failpoints {
     }
 
     private final Map<String, Action> armed = new ConcurrentHashMap<>();
-    private volatile boolean any;
+    private volatile boolean anyArmed;
 
     /** Whether any place is armed. */
     public boolean isArmed() {
-        return any;
+        return anyArmed;
     }
 
     /** Runs the action armed under {@code name}, if any. */
     public void hit(String name) {
-        if (any) {
+        if (anyArmed) {
             var action = armed.get(name);
             if (action != null) action.hit(name);
         }
@@ -38,11 +38,11 @@ public final class Failpoints {
 
     public void arm(String name, Action action) {
         armed.put(name, action);
-        any = true;
+        anyArmed = true;
     }
 
     public void disarm(String name) {
         armed.remove(name);
-        any = !armed.isEmpty();
+        anyArmed = !armed.isEmpty();
     }
 }

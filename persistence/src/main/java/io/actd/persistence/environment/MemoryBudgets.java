@@ -58,11 +58,11 @@ public final class MemoryBudgets {
         STATE(30, Integer.MAX_VALUE);
 
         private final int heapPercent;
-        private final long mostBytes;
+        private final long maxBytes;
 
-        Budget(int heapPercent, long mostMib) {
+        Budget(int heapPercent, long maxMib) {
             this.heapPercent = heapPercent;
-            this.mostBytes = mostMib * MIB;
+            this.maxBytes = maxMib * MIB;
         }
 
         /** The name in metrics. */
@@ -71,7 +71,7 @@ public final class MemoryBudgets {
         }
 
         private long limitBytes(long heapBytes) {
-            return Math.min(heapBytes / 100 * heapPercent, mostBytes);
+            return Math.min(heapBytes / 100 * heapPercent, maxBytes);
         }
     }
 
@@ -81,63 +81,63 @@ public final class MemoryBudgets {
         private static final long GUARANTEED_BYTES = 32 << 10;
 
         /** A connection may hold this many times what it leaves free: three quarters of the limit, if it is alone. */
-        private static final int HELD_PER_FREE_BYTE = 3;
+        private static final int USED_PER_FREE_BYTE = 3;
 
-        private final LongSupplier aloneBytes;
+        private final LongSupplier processLimitBytes;
         private final IntSupplier members;
 
         /** Null unless this is the part of one connection, whose bytes also count in {@code total}. */
         private final @Nullable Share total;
 
-        private final AtomicLong heldBytes = new AtomicLong();
-        private volatile LongSupplier held = heldBytes::get;
+        private final AtomicLong usedBytes = new AtomicLong();
+        private volatile LongSupplier usage = usedBytes::get;
 
-        private Share(long aloneBytes, IntSupplier members) {
-            this(() -> aloneBytes, members, null);
+        private Share(long processLimitBytes, IntSupplier members) {
+            this(() -> processLimitBytes, members, null);
         }
 
-        private Share(LongSupplier aloneBytes, IntSupplier members, @Nullable Share total) {
+        private Share(LongSupplier processLimitBytes, IntSupplier members, @Nullable Share total) {
             this.total = total;
-            this.aloneBytes = aloneBytes;
+            this.processLimitBytes = processLimitBytes;
             this.members = members;
         }
 
         /** The limit, which is smaller while other members run in this process. */
         public long limitBytes() {
-            return aloneBytes.getAsLong() / Math.max(1, members.getAsInt());
+            return processLimitBytes.getAsLong() / Math.max(1, members.getAsInt());
         }
 
-        /** The bytes held now. They exceed the limit after {@link #take}, or if a single request is larger than the limit. */
-        public long heldBytes() {
-            return held.getAsLong();
+        /** The bytes held now. They exceed the limit after {@link #acquire}, or if a single request is larger than the limit. */
+        public long usedBytes() {
+            return usage.getAsLong();
         }
 
         /** Takes the bytes held from {@code size} from now on, for a holder that is measured instead of counted. */
         public void measureWith(LongSupplier size) {
-            held = size;
+            usage = size;
         }
 
         /**
          * Holds this many more bytes, unless that exceeds the limit. An empty holder takes any amount, or the largest requests
-         * would never be served. If true, {@link #free} them later.
+         * would never be served. If true, {@link #release} them later.
          *
          * <p>The share of a connection holds at most three times what remains free in total. Its first 32 KiB may
          * exceed the total limit, until that is held twice.
          */
-        public boolean tryTake(long bytes) {
-            long before = heldBytes.getAndAdd(bytes);
-            if (total == null ? fits(before, bytes) : tryTakeFrom(total, before, bytes)) return true;
-            heldBytes.addAndGet(-bytes);
+        public boolean tryAcquire(long bytes) {
+            long before = usedBytes.getAndAdd(bytes);
+            if (total == null ? fits(before, bytes) : tryAcquireFrom(total, before, bytes)) return true;
+            usedBytes.addAndGet(-bytes);
             return false;
         }
 
-        private boolean tryTakeFrom(Share all, long before, long bytes) {
-            if (before + bytes <= GUARANTEED_BYTES && all.heldBytes() < 2 * all.limitBytes()) {
-                all.take(bytes);
+        private boolean tryAcquireFrom(Share all, long before, long bytes) {
+            if (before + bytes <= GUARANTEED_BYTES && all.usedBytes() < 2 * all.limitBytes()) {
+                all.acquire(bytes);
                 return true;
             }
-            long leftFree = all.limitBytes() - all.heldBytes() - bytes;
-            return (before <= 0 || (before + bytes) / HELD_PER_FREE_BYTE <= leftFree) && all.tryTake(bytes);
+            long leftFree = all.limitBytes() - all.usedBytes() - bytes;
+            return (before <= 0 || (before + bytes) / USED_PER_FREE_BYTE <= leftFree) && all.tryAcquire(bytes);
         }
 
         private boolean fits(long before, long bytes) {
@@ -145,18 +145,18 @@ public final class MemoryBudgets {
         }
 
         /** Holds this many more bytes, even beyond the limit: accepted data is never dropped. */
-        public void take(long bytes) {
-            heldBytes.addAndGet(bytes);
-            if (total != null) total.take(bytes);
+        public void acquire(long bytes) {
+            usedBytes.addAndGet(bytes);
+            if (total != null) total.acquire(bytes);
         }
 
-        public void free(long bytes) {
-            take(-bytes);
+        public void release(long bytes) {
+            acquire(-bytes);
         }
 
         /** Sets the bytes held, for a holder with one owner that knows the sum. */
-        public void hold(long allBytes) {
-            heldBytes.set(allBytes);
+        public void setUsedBytes(long allBytes) {
+            usedBytes.set(allBytes);
         }
 
         /** Returns a reservation of 0 bytes. */
@@ -165,7 +165,7 @@ public final class MemoryBudgets {
         }
 
         public boolean isFull() {
-            return heldBytes() >= limitBytes();
+            return usedBytes() >= limitBytes();
         }
     }
 
@@ -182,8 +182,8 @@ public final class MemoryBudgets {
         /** Holds this many bytes in total. False, and nothing changes, if it is closed or the share has no room for the increase. */
         public synchronized boolean tryResize(long newBytes) {
             if (closed) return false;
-            if (newBytes <= bytes) share.free(bytes - newBytes);
-            else if (!share.tryTake(newBytes - bytes)) return false;
+            if (newBytes <= bytes) share.release(bytes - newBytes);
+            else if (!share.tryAcquire(newBytes - bytes)) return false;
             bytes = newBytes;
             return true;
         }
@@ -200,26 +200,26 @@ public final class MemoryBudgets {
     }
 
     /** Members that share the heap of this process. */
-    private static final AtomicInteger IN_PROCESS = new AtomicInteger();
+    private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
 
     private final Map<Budget, Share> shares = new EnumMap<>(Budget.class);
 
     private MemoryBudgets(long heapBytes, IntSupplier members) {
-        for (var holder : FIXED) shares.put(holder, new Share(holder.limitBytes(heapBytes), members));
+        for (var budget : FIXED) shares.put(budget, new Share(budget.limitBytes(heapBytes), members));
         var state = of(Budget.STATE);
         LongSupplier restBytes =
-                () -> heapBytes - Math.min(state.heldBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
-        for (var holder : Budget.values()) {
-            shares.putIfAbsent(holder, new Share(() -> holder.limitBytes(restBytes.getAsLong()), members, null));
+                () -> heapBytes - Math.min(state.usedBytes(), state.limitBytes()) * members.getAsInt() * 3 / 2;
+        for (var budget : Budget.values()) {
+            shares.putIfAbsent(budget, new Share(() -> budget.limitBytes(restBytes.getAsLong()), members, null));
         }
     }
 
     private MemoryBudgets(MemoryBudgets total) {
-        total.shares.forEach((holder, all) -> shares.put(holder, new Share(all.aloneBytes, all.members, all)));
+        total.shares.forEach((budget, all) -> shares.put(budget, new Share(all.processLimitBytes, all.members, all)));
     }
 
     /**
-     * Returns the view of one client connection. Its bytes count here too, but it cannot use up a limit: see {@link Share#tryTake}.
+     * Returns the view of one client connection. Its bytes count here too, but it cannot use up a limit: see {@link Share#tryAcquire}.
      */
     public MemoryBudgets forConnection() {
         return new MemoryBudgets(this);
@@ -236,25 +236,25 @@ public final class MemoryBudgets {
     }
 
     /** The same limits except for this holder, with nothing held yet. */
-    public MemoryBudgets withLimit(Budget holder, long limitBytes) {
+    public MemoryBudgets withLimit(Budget budget, long limitBytes) {
         var other = ofHeap(0);
         other.shares.replaceAll(
-                (each, none) -> new Share(each == holder ? limitBytes : of(each).limitBytes(), () -> 1));
+                (each, none) -> new Share(each == budget ? limitBytes : of(each).limitBytes(), () -> 1));
         return other;
     }
 
     /** For a member of this process; it shares the heap with those that have not {@link #leaveProcess left}. */
     public static MemoryBudgets ofProcess() {
-        IN_PROCESS.incrementAndGet();
-        return new MemoryBudgets(Runtime.getRuntime().maxMemory(), IN_PROCESS::get);
+        MEMBERS_IN_PROCESS.incrementAndGet();
+        return new MemoryBudgets(Runtime.getRuntime().maxMemory(), MEMBERS_IN_PROCESS::get);
     }
 
     /** The member has ended. The caller of {@link #ofProcess} must call this once. */
     public static void leaveProcess() {
-        IN_PROCESS.decrementAndGet();
+        MEMBERS_IN_PROCESS.decrementAndGet();
     }
 
-    public Share of(Budget holder) {
-        return Objects.requireNonNull(shares.get(holder));
+    public Share of(Budget budget) {
+        return Objects.requireNonNull(shares.get(budget));
     }
 }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disk 64 random bits, not 0; unsigned
  * @param used true as soon as there is a log
- * @param history history that the log belongs to, or is about to belong to
+ * @param incarnation history that the log belongs to, or is about to belong to
  */
-public record DiskIdentity(long disk, boolean used, Incarnation history) {
+public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
     private static final String NAME = "disk.json";
     private static final ObjectMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -42,7 +42,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation history) {
 
     /** The form in the file: ids in hexadecimal, as logs and etcdctl print them. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    private record Stored(
+    private record JsonForm(
             @Nullable String disk,
             boolean used,
             @Nullable String history,
@@ -50,11 +50,11 @@ public record DiskIdentity(long disk, boolean used, Incarnation history) {
             @Nullable Map<String, String> founders,
             @Nullable String crc32) {
         /** The checksum of all but itself. */
-        Stored checked() {
+        JsonForm withChecksum() {
             var crc = new CRC32();
-            var all = new Stored(disk, used, history, sinceMillis, founders, null).toJson();
+            var all = new JsonForm(disk, used, history, sinceMillis, founders, null).toJson();
             crc.update(all.getBytes(StandardCharsets.UTF_8));
-            return new Stored(disk, used, history, sinceMillis, founders, Long.toHexString(crc.getValue()));
+            return new JsonForm(disk, used, history, sinceMillis, founders, Long.toHexString(crc.getValue()));
         }
 
         String toJson() {
@@ -68,34 +68,34 @@ public record DiskIdentity(long disk, boolean used, Incarnation history) {
 
     /** The identity of the disk with this log directory; made now if the disk has none. Durable; blocking I/O. */
     public static DiskIdentity of(Environment environment, Path walDir) {
-        var present = read(environment.disk(), walDir);
+        var existing = read(environment.disk(), walDir);
         if (!Wal.exists(environment.disk(), walDir)) {
-            if (present != null && !present.used) return present;
-            return unwritten(environment).write(environment, walDir);
+            if (existing != null && !existing.used) return existing;
+            return generate(environment).write(environment, walDir);
         }
-        if (present != null && present.used) return present;
-        if (present == null && environment.disk().exists(file(walDir))) {
+        if (existing != null && existing.used) return existing;
+        if (existing == null && environment.disk().exists(file(walDir))) {
             // The log does not name its history, so this member might take part in another one.
             throw new LogRollbackException(file(walDir) + " is damaged: its checksum does not match");
         }
-        var unmarked = present == null ? unwritten(environment) : present;
-        return unmarked.withLog(Wal.owner(environment.disk(), walDir).clusterId(), environment, walDir);
+        var identity = existing == null ? generate(environment) : existing;
+        return identity.withLog(Wal.readMetadata(environment.disk(), walDir).clusterId(), environment, walDir);
     }
 
     /** A new disk, of which nothing is written yet. */
-    public static DiskIdentity unwritten(Environment environment) {
+    public static DiskIdentity generate(Environment environment) {
         return new DiskIdentity(random(environment), false, Incarnation.UNKNOWN);
     }
 
     /** The same disk, now that it has a log of that cluster. Durable. */
     public DiskIdentity withLog(long clusterId, Environment environment, Path walDir) {
-        return new DiskIdentity(disk, true, history.id() == 0 ? Incarnation.unnamed(clusterId) : history)
+        return new DiskIdentity(disk, true, incarnation.id() == 0 ? Incarnation.legacy(clusterId) : incarnation)
                 .write(environment, walDir);
     }
 
     /** The same disk, about to take part in this history. Durable. */
-    public DiskIdentity begin(Incarnation begun, Environment environment, Path walDir) {
-        return new DiskIdentity(disk, used, begun).write(environment, walDir);
+    public DiskIdentity withIncarnation(Incarnation next, Environment environment, Path walDir) {
+        return new DiskIdentity(disk, used, next).write(environment, walDir);
     }
 
     private static long random(Environment environment) {
@@ -110,32 +110,38 @@ public record DiskIdentity(long disk, boolean used, Incarnation history) {
     /** The identity as it is stored; null if there is no file, or its content is damaged. Blocking I/O. */
     public static @Nullable DiskIdentity read(Disk disk, Path walDir) {
         var path = file(walDir);
-        return disk.exists(path) ? parsed(TextFiles.read(disk, path)) : null;
+        return disk.exists(path) ? parse(TextFiles.read(disk, path)) : null;
     }
 
-    private static @Nullable DiskIdentity parsed(String text) {
+    private static @Nullable DiskIdentity parse(String text) {
         try {
-            var stored = JSON.readValue(text, Stored.class);
-            if (stored == null || !stored.equals(stored.checked())) return null;
-            var founders = new TreeMap<Long, Long>();
-            if (stored.founders != null) stored.founders.forEach((id, disk) -> founders.put(number(id), number(disk)));
-            var history = new Incarnation(number(stored.history), stored.sinceMillis, founders);
-            return new DiskIdentity(number(stored.disk), stored.used, history);
+            var stored = JSON.readValue(text, JsonForm.class);
+            if (stored == null || !stored.equals(stored.withChecksum())) return null;
+            var initialDisks = new TreeMap<Long, Long>();
+            if (stored.founders != null)
+                stored.founders.forEach((id, disk) -> initialDisks.put(parseHex(id), parseHex(disk)));
+            var incarnation = new Incarnation(parseHex(stored.history), stored.sinceMillis, initialDisks);
+            return new DiskIdentity(parseHex(stored.disk), stored.used, incarnation);
         } catch (JsonProcessingException | NumberFormatException e) {
             return null;
         }
     }
 
-    private static long number(@Nullable String hex) {
+    private static long parseHex(@Nullable String hex) {
         return hex == null ? 0 : Long.parseUnsignedLong(hex, 16);
     }
 
     private DiskIdentity write(Environment environment, Path walDir) {
-        var founders = new TreeMap<String, String>();
-        history.founders().forEach((id, its) -> founders.put(MemberIds.hex(id), MemberIds.hex(its)));
-        var stored = new Stored(
-                        MemberIds.hex(disk), used, MemberIds.hex(history.id()), history.sinceMillis(), founders, null)
-                .checked();
+        var initialDisks = new TreeMap<String, String>();
+        incarnation.initialDisks().forEach((id, diskId) -> initialDisks.put(MemberIds.hex(id), MemberIds.hex(diskId)));
+        var stored = new JsonForm(
+                        MemberIds.hex(disk),
+                        used,
+                        MemberIds.hex(incarnation.id()),
+                        incarnation.sinceMillis(),
+                        initialDisks,
+                        null)
+                .withChecksum();
         TextFiles.replace(environment, file(walDir), stored.toJson() + "\n");
         return this;
     }

@@ -10,22 +10,22 @@ import java.util.TreeMap;
  *
  * @param id 0 if unknown: a member of a version that does not tell it
  * @param sinceMillis when it began by the clock of the member that tells it, 0 if unknown
- * @param founders the disk of each founding member by member id; empty if they did not tell
+ * @param initialDisks the disk of each founding member by member id; empty if they did not tell
  */
-public record Incarnation(long id, long sinceMillis, Map<Long, Long> founders) {
+public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks) {
     public static final Incarnation UNKNOWN = new Incarnation(0, 0, Map.of());
 
     public Incarnation {
-        founders = Map.copyOf(founders);
+        initialDisks = Map.copyOf(initialDisks);
     }
 
     /** The history of a new cluster: each founder computes the same id. */
-    public static Incarnation founded(Map<Long, Long> founders, long nowMillis) {
-        return new Incarnation(MemberIds.cluster(new TreeMap<>(founders).values()), nowMillis, founders);
+    public static Incarnation bootstrapped(Map<Long, Long> initialDisks, long nowMillis) {
+        return new Incarnation(MemberIds.cluster(new TreeMap<>(initialDisks).values()), nowMillis, initialDisks);
     }
 
     /** The history of a cluster whose founders did not know histories yet. */
-    public static Incarnation unnamed(long clusterId) {
+    public static Incarnation legacy(long clusterId) {
         return new Incarnation(clusterId, 0, Map.of());
     }
 

@@ -24,16 +24,16 @@ final class TextFiles {
 
     /** Atomic and durable. */
     static void replace(Environment environment, Path path, String text) {
-        var aside = path.resolveSibling(path.getFileName() + ".tmp");
+        var temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try {
             environment.disk().createDirectories(path.resolveSibling("."));
-            environment.disk().delete(aside);
-            try (var file = environment.disk().open(aside)) {
+            environment.disk().delete(temporary);
+            try (var file = environment.disk().open(temporary)) {
                 file.write(new ByteBuffer[] {ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))}, 0);
                 file.sync();
             }
             environment.failpoints().hit(IdentityFailpoints.BEFORE_RENAME);
-            environment.disk().rename(aside, path);
+            environment.disk().rename(temporary, path);
             environment.failpoints().hit(IdentityFailpoints.AFTER_RENAME);
             environment.disk().syncDirectory(path.resolveSibling("."));
         } catch (IOException e) {

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class CompactionQueue {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
     static final byte[] FINISHED = "finishedCompactRev".getBytes(StandardCharsets.US_ASCII);
-    private static final int KEPT_HASHES = 10;
-    static final int MAX_UNFINISHED = 100;
+    private static final int MAX_RETAINED_HASHES = 10;
+    static final int MAX_PENDING = 100;
 
     private final BufferedBackend backend;
-    private final Deque<PhysicalCompaction> unfinished = new ArrayDeque<>();
+    private final Deque<PhysicalCompaction> pending = new ArrayDeque<>();
     private final Deque<HashResult> hashes = new ArrayDeque<>();
 
     CompactionQueue(BufferedBackend backend) {
@@ -29,39 +29,39 @@ final class CompactionQueue {
     }
 
     synchronized void add(PhysicalCompaction compaction) {
-        unfinished.addLast(compaction);
+        pending.addLast(compaction);
     }
 
     /** Removes the newest waiting compaction if too many wait; true if it did. */
     synchronized boolean dropLastIfFull() {
-        return unfinished.size() >= MAX_UNFINISHED && unfinished.pollLast() != null;
+        return pending.size() >= MAX_PENDING && pending.pollLast() != null;
     }
 
     /** The oldest unfinished one, once its acceptance, and so every row it may remove, is flushed. */
     @Nullable
-    PhysicalCompaction due() {
+    PhysicalCompaction nextRunnable() {
         PhysicalCompaction oldest;
         synchronized (this) {
-            oldest = unfinished.peekFirst();
+            oldest = pending.peekFirst();
         }
-        if (oldest == null || flushedMark() < oldest.revision()) return null;
+        if (oldest == null || flushedScheduledRevision() < oldest.revision()) return null;
         return oldest;
     }
 
-    private long flushedMark() {
-        try (var view = backend.flushed();
-                var rows = view.scan(Bucket.META, SCHEDULED, null)) {
-            boolean found = rows.next() && Arrays.equals(rows.key(), SCHEDULED);
-            return StoreLoader.marked(found ? rows.value() : null);
+    private long flushedScheduledRevision() {
+        try (var view = backend.flushedView();
+                var records = view.scan(Bucket.META, SCHEDULED, null)) {
+            boolean found = records.next() && Arrays.equals(records.key(), SCHEDULED);
+            return StoreLoader.decodeRevision(found ? records.value() : null);
         }
     }
 
     /** Removes a finished compaction and keeps its hash, unless that is null. */
-    synchronized void finished(PhysicalCompaction compaction, @Nullable HashResult hash) {
-        unfinished.remove(compaction);
+    synchronized void onFinished(PhysicalCompaction compaction, @Nullable HashResult hash) {
+        pending.remove(compaction);
         if (hash == null) return;
         hashes.addLast(hash);
-        if (hashes.size() > KEPT_HASHES) hashes.removeFirst();
+        if (hashes.size() > MAX_RETAINED_HASHES) hashes.removeFirst();
     }
 
     synchronized Optional<HashResult> lastHash() {

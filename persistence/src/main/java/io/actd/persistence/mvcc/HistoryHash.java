@@ -14,19 +14,19 @@ final class HistoryHash {
         this.hash = new KvHash(compactedRevision, !index.anyLiveAt(revision));
     }
 
-    void add(byte[] rowKey, byte[] row) {
-        long main = RevisionKeys.main(rowKey);
-        int sub = RevisionKeys.sub(rowKey);
-        boolean tombstone = RevisionKeys.isTombstone(rowKey);
-        var history = index.get(KeyValueDecoder.key(row));
+    void add(byte[] recordKey, byte[] record) {
+        long main = RevisionKeys.main(recordKey);
+        int sub = RevisionKeys.sub(recordKey);
+        boolean tombstone = RevisionKeys.isTombstone(recordKey);
+        var history = index.get(KeyValueDecoder.key(record));
         // A row the compaction has not come to yet counts as gone.
         if (main <= compactedRevision) {
-            boolean stays = history != null
+            boolean isRetained = history != null
                     && history.isNewestAt(compactedRevision, main, sub)
                     && (!tombstone || main == compactedRevision);
-            if (!stays) return;
+            if (!isRetained) return;
         }
-        hash.add(rowKey, row, history != null && history.isNewestAt(revision, main, sub) && !tombstone);
+        hash.add(recordKey, record, history != null && history.isNewestAt(revision, main, sub) && !tombstone);
     }
 
     int value() {

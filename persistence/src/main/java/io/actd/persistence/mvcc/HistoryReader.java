@@ -33,16 +33,16 @@ final class HistoryReader {
     }
 
     HistoryPage read(BufferedBackend backend, long from, long to) {
-        try (var rows = backend.scan(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(to + 1))) {
-            while (rows.next()) {
-                long main = RevisionKeys.main(rows.key());
+        try (var records = backend.scan(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(to + 1))) {
+            while (records.next()) {
+                long main = RevisionKeys.main(records.key());
                 if (main != current) {
                     endRevision();
                     if (isFull()) return new HistoryPage(null, revisions, main, false);
                     current = main;
                     revisionBytes = 0;
                 }
-                add(rows.key(), rows.value());
+                add(records.key(), records.value());
                 if (revisionBytes > maxRevisionBytes) return new HistoryPage(null, revisions, main, true);
             }
         }
@@ -50,16 +50,16 @@ final class HistoryReader {
         return new HistoryPage(null, revisions, to + 1, false);
     }
 
-    private void add(byte[] rowKey, byte[] row) {
-        readBytes += row.length;
+    private void add(byte[] recordKey, byte[] record) {
+        readBytes += record.length;
         // Rows of other keys count too, so that a reader does not scan a million of them in one step.
         revisionBytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
-        if (row.length == 0) return;
-        var kv = KeyValueDecoder.parse(row);
+        if (record.length == 0) return;
+        var kv = KeyValueDecoder.parse(record);
         if (!keys.test(kv.getKey())) return;
-        revisionBytes += row.length;
-        matchedBytes += row.length + RevisionEvents.EVENT_OVERHEAD_BYTES;
-        events.add(KeyValueDecoder.event(rowKey, kv));
+        revisionBytes += record.length;
+        matchedBytes += record.length + RevisionEvents.EVENT_OVERHEAD_BYTES;
+        events.add(KeyValueDecoder.event(recordKey, kv));
     }
 
     private void endRevision() {

@@ -12,35 +12,39 @@ import java.util.function.LongSupplier;
 public final class IncrementalHash {
     private final BufferedBackend backend;
     private final long compactedRevision;
-    private final LongSupplier compactedNow;
+    private final LongSupplier currentCompactedRevision;
     private final HistoryHash hash;
     private final byte[] end;
     private byte[] position = RevisionKeys.start(0);
     private boolean finished;
 
-    /** @param compactedNow a compaction that is accepted during the run may remove rows that belong to the hash */
+    /** @param currentCompactedRevision a compaction that is accepted during the run may remove rows that belong to the hash */
     IncrementalHash(
-            BufferedBackend backend, KeyIndex index, long revision, long compactedRevision, LongSupplier compactedNow) {
+            BufferedBackend backend,
+            KeyIndex index,
+            long revision,
+            long compactedRevision,
+            LongSupplier currentCompactedRevision) {
         this.backend = backend;
         this.compactedRevision = compactedRevision;
-        this.compactedNow = compactedNow;
+        this.currentCompactedRevision = currentCompactedRevision;
         this.hash = new HistoryHash(index, revision, compactedRevision);
         this.end = RevisionKeys.start(Math.max(0, revision + 1));
     }
 
     /** Reads rows of about so many bytes; false if there is nothing more to read. */
     public boolean step(long bytes) {
-        if (finished || isOvertaken()) return false;
-        try (var rows = backend.scan(Bucket.KEY, position, end)) {
-            for (long seen = 0; rows.next(); ) {
-                var key = rows.key();
+        if (finished || isInvalidated()) return false;
+        try (var records = backend.scan(Bucket.KEY, position, end)) {
+            for (long seen = 0; records.next(); ) {
+                var key = records.key();
                 if (seen >= bytes) {
                     position = key;
                     return true;
                 }
-                var row = rows.value();
-                hash.add(key, row);
-                seen += key.length + row.length;
+                var record = records.value();
+                hash.add(key, record);
+                seen += key.length + record.length;
             }
         }
         finished = true;
@@ -49,10 +53,10 @@ public final class IncrementalHash {
 
     /** The hash once everything is read; empty if a compaction came in between. */
     public OptionalInt value() {
-        return finished && !isOvertaken() ? OptionalInt.of(hash.value()) : OptionalInt.empty();
+        return finished && !isInvalidated() ? OptionalInt.of(hash.value()) : OptionalInt.empty();
     }
 
-    private boolean isOvertaken() {
-        return compactedNow.getAsLong() != compactedRevision;
+    private boolean isInvalidated() {
+        return currentCompactedRevision.getAsLong() != compactedRevision;
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc;
 
-import static io.actd.persistence.mvcc.KeyHistory.number;
-import static io.actd.persistence.mvcc.KeyHistory.putNumber;
+import static io.actd.persistence.mvcc.KeyHistory.putVarint;
+import static io.actd.persistence.mvcc.KeyHistory.readVarint;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -28,18 +28,18 @@ final class IndexBuilder {
     /**
      * A stored revision of a key.
      *
-     * @param rowBytes 0 for a deletion
+     * @param recordBytes 0 for a deletion
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Change(byte[] key, long main, int sub, int rowBytes, long createRevision, long version) {
-        private KeyHistory after(@Nullable KeyHistory known) {
-            if (rowBytes == 0) return Objects.requireNonNull(known).deleted(main, sub);
-            return known == null
-                    ? KeyHistory.loaded(main, sub, rowBytes, createRevision, version)
-                    : known.putLoaded(main, sub, rowBytes, createRevision, version);
+    record Change(byte[] key, long main, int sub, int recordBytes, long createRevision, long version) {
+        private KeyHistory applyTo(@Nullable KeyHistory existing) {
+            if (recordBytes == 0) return Objects.requireNonNull(existing).deleted(main, sub);
+            return existing == null
+                    ? KeyHistory.loaded(main, sub, recordBytes, createRevision, version)
+                    : existing.putLoaded(main, sub, recordBytes, createRevision, version);
         }
 
-        private int order(Change other) {
+        private int compare(Change other) {
             int byKey = Arrays.compareUnsigned(key, other.key);
             return byKey != 0
                     ? byKey
@@ -48,15 +48,15 @@ final class IndexBuilder {
     }
 
     private final List<Change> batch = new ArrayList<>();
-    private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.order(other.current));
+    private final PriorityQueue<Run> runs = new PriorityQueue<>((one, other) -> one.current.compare(other.current));
     private int batchBytes;
     private long runBytes;
     private final long maxRunBytes;
     private @Nullable KeyIndex built;
 
     private final List<LeafEntries> leaves = new ArrayList<>();
-    private final byte[][] keys = new byte[KeyNode.MOST][];
-    private final KeyHistory[] histories = new KeyHistory[KeyNode.MOST];
+    private final byte[][] keys = new byte[KeyNode.MAX_FANOUT][];
+    private final KeyHistory[] histories = new KeyHistory[KeyNode.MAX_FANOUT];
     private int leafSize;
 
     IndexBuilder(long maxRunBytes) {
@@ -66,29 +66,29 @@ final class IndexBuilder {
     /** Changes must come in the order of their revisions. A deletion whose put is compacted is skipped. */
     void add(Change change) {
         if (built != null) {
-            if (change.rowBytes > 0 || built.get(change.key) != null) built.change(change.key, change::after);
+            if (change.recordBytes > 0 || built.get(change.key) != null) built.change(change.key, change::applyTo);
             return;
         }
         batch.add(change);
         batchBytes += CHANGE_BYTES + change.key.length;
         if (batchBytes < BATCH_BYTES) return;
-        endBatch();
+        flushBatch();
         if (runBytes >= maxRunBytes) built = build();
     }
 
     KeyIndex build() {
         if (built != null) return built;
-        endBatch();
-        while (!runs.isEmpty()) takeFrom(runs.remove());
+        flushBatch();
+        while (!runs.isEmpty()) mergeFrom(runs.remove());
         if (leafSize == 0) return new KeyIndex(KeyNode.Leaf.EMPTY);
-        endLeaf();
-        var root = KeyNode.over(leaves);
+        finishLeaf();
+        var root = KeyNode.build(leaves);
         leaves.clear();
         return new KeyIndex(root);
     }
 
-    private void endBatch() {
-        batch.sort(Change::order);
+    private void flushBatch() {
+        batch.sort(Change::compare);
         var run = new Run();
         batch.forEach(run::write);
         batch.clear();
@@ -98,34 +98,34 @@ final class IndexBuilder {
         if (run.next()) runs.add(run);
     }
 
-    private void takeFrom(Run run) {
-        var rival = runs.peek();
+    private void mergeFrom(Run run) {
+        var nextRun = runs.peek();
         do {
             addToLeaf(run.current);
             if (!run.next()) return;
-        } while (rival == null || run.current.order(rival.current) < 0);
+        } while (nextRun == null || run.current.compare(nextRun.current) < 0);
         runs.add(run);
     }
 
     private void addToLeaf(Change change) {
         if (leafSize > 0 && Arrays.equals(keys[leafSize - 1], change.key)) {
-            histories[leafSize - 1] = change.after(histories[leafSize - 1]);
+            histories[leafSize - 1] = change.applyTo(histories[leafSize - 1]);
             return;
         }
-        if (change.rowBytes == 0) return;
-        if (leafSize == KeyNode.MOST) endLeaf();
+        if (change.recordBytes == 0) return;
+        if (leafSize == KeyNode.MAX_FANOUT) finishLeaf();
         keys[leafSize] = change.key;
-        histories[leafSize++] = change.after(null);
+        histories[leafSize++] = change.applyTo(null);
     }
 
-    private void endLeaf() {
+    private void finishLeaf() {
         leaves.add(LeafEntries.of(keys, histories, leafSize));
         leafSize = 0;
     }
 
     /** Sorted changes, each without the prefix that its key shares with the key before. Reading frees its memory. */
     private static final class Run {
-        private static final int MOST_NUMBER_BYTES = 70;
+        private static final int MAX_VARINTS_BYTES = 70;
 
         final Deque<ByteBuffer> chunks = new ArrayDeque<>();
         /** Written or read last. */
@@ -135,27 +135,28 @@ final class IndexBuilder {
             int different = Arrays.mismatch(current.key, change.key);
             int shared = different < 0 ? change.key.length : different;
             int own = change.key.length - shared;
-            if (chunks.isEmpty() || chunks.getLast().remaining() < MOST_NUMBER_BYTES + own)
+            if (chunks.isEmpty() || chunks.getLast().remaining() < MAX_VARINTS_BYTES + own)
                 chunks.add(ByteBuffer.allocate(CHUNK_BYTES + own));
             var out = chunks.getLast();
-            putNumber(out, shared);
-            putNumber(out, own);
+            putVarint(out, shared);
+            putVarint(out, own);
             out.put(change.key, shared, own);
-            putNumber(out, change.main);
-            putNumber(out, change.sub);
-            putNumber(out, change.rowBytes);
-            putNumber(out, change.createRevision);
-            putNumber(out, change.version);
+            putVarint(out, change.main);
+            putVarint(out, change.sub);
+            putVarint(out, change.recordBytes);
+            putVarint(out, change.createRevision);
+            putVarint(out, change.version);
             current = change;
         }
 
         boolean next() {
             var in = chunks.peek();
             if (in == null) return false;
-            int shared = (int) number(in);
-            var key = Arrays.copyOf(current.key, shared + (int) number(in));
+            int shared = (int) readVarint(in);
+            var key = Arrays.copyOf(current.key, shared + (int) readVarint(in));
             in.get(key, shared, key.length - shared);
-            current = new Change(key, number(in), (int) number(in), (int) number(in), number(in), number(in));
+            current = new Change(
+                    key, readVarint(in), (int) readVarint(in), (int) readVarint(in), readVarint(in), readVarint(in));
             if (!in.hasRemaining()) chunks.remove();
             return true;
         }

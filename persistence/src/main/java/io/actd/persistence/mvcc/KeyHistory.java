@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class KeyHistory {
     /** Six numbers of at most ten bytes. */
-    static final int MOST_PACKED_BYTES = 60;
+    static final int MAX_PACKED_BYTES = 60;
 
     /** A key put once: most keys most of the time, so it is kept small. */
     private static final class Single extends KeyHistory {
@@ -22,12 +22,12 @@ abstract sealed class KeyHistory {
         private final long createRevision;
         private final long version;
         private final int sub;
-        private final int rowBytes;
+        private final int recordBytes;
 
-        Single(long main, int sub, int rowBytes, long createRevision, long version) {
+        Single(long main, int sub, int recordBytes, long createRevision, long version) {
             this.main = main;
             this.sub = sub;
-            this.rowBytes = rowBytes;
+            this.recordBytes = recordBytes;
             this.createRevision = createRevision;
             this.version = version;
         }
@@ -43,22 +43,22 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        long main(int at) {
+        long main(int position) {
             return main;
         }
 
         @Override
-        int sub(int at) {
+        int sub(int position) {
             return sub;
         }
 
         @Override
-        int rowBytes(int at) {
-            return rowBytes;
+        int recordBytes(int position) {
+            return recordBytes;
         }
 
         @Override
-        boolean isTombstone(int at) {
+        boolean isTombstone(int position) {
             return false;
         }
 
@@ -73,13 +73,13 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory with(long newMain, long row, long newCreateRevision, long newVersion) {
-            long[] changes = {main, pair(sub, rowBytes), newMain, row};
+        KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion) {
+            long[] changes = {main, putWord(sub, recordBytes), newMain, word};
             return new Many(Many.NO_CHUNKS, changes, 0, 2, newCreateRevision, newVersion);
         }
 
         @Override
-        KeyHistory from(int first) {
+        KeyHistory suffixFrom(int first) {
             return this;
         }
 
@@ -139,34 +139,34 @@ abstract sealed class KeyHistory {
             return low - 1;
         }
 
-        private long word(int at, int word) {
-            int chunk = (at + skipped) / CHUNK;
-            return (chunk < chunks.length ? chunks[chunk] : changes)[(at + skipped) % CHUNK * 2 + word];
+        private long word(int position, int word) {
+            int chunk = (position + skipped) / CHUNK;
+            return (chunk < chunks.length ? chunks[chunk] : changes)[(position + skipped) % CHUNK * 2 + word];
         }
 
         /** The position of a change in {@link #changes}; negative if it is in a chunk. */
-        private int inChanges(int at) {
-            return at + skipped - chunks.length * CHUNK;
+        private int inChanges(int position) {
+            return position + skipped - chunks.length * CHUNK;
         }
 
         @Override
-        long main(int at) {
-            return word(at, 0);
+        long main(int position) {
+            return word(position, 0);
         }
 
         @Override
-        int sub(int at) {
-            return (int) word(at, 1) >>> 1;
+        int sub(int position) {
+            return (int) word(position, 1) >>> 1;
         }
 
         @Override
-        int rowBytes(int at) {
-            return (int) (word(at, 1) >>> 32);
+        int recordBytes(int position) {
+            return (int) (word(position, 1) >>> 32);
         }
 
         @Override
-        boolean isTombstone(int at) {
-            return (word(at, 1) & 1) != 0;
+        boolean isTombstone(int position) {
+            return (word(position, 1) & 1) != 0;
         }
 
         @Override
@@ -180,33 +180,33 @@ abstract sealed class KeyHistory {
         }
 
         @Override
-        KeyHistory with(long newMain, long row, long newCreateRevision, long newVersion) {
+        KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion) {
             var full = chunks;
             var target = changes;
-            int at = inChanges(size);
-            if (at == CHUNK) {
+            int position = inChanges(size);
+            if (position == CHUNK) {
                 full = Arrays.copyOf(chunks, chunks.length + 1);
                 full[chunks.length] = changes;
                 target = new long[2];
-                at = 0;
-            } else if (2 * at == changes.length) {
+                position = 0;
+            } else if (2 * position == changes.length) {
                 // Deletes are accepted when memory is full, so they reserve no room for later changes.
-                target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? at + 1 : Math.min(2 * at, CHUNK)));
+                target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? position + 1 : Math.min(2 * position, CHUNK)));
             }
-            target[2 * at] = newMain;
-            target[2 * at + 1] = row;
+            target[2 * position] = newMain;
+            target[2 * position + 1] = word;
             return new Many(full, target, skipped, size + 1, newCreateRevision, newVersion);
         }
 
         @Override
-        KeyHistory from(int first) {
+        KeyHistory suffixFrom(int first) {
             if (first == size - 1 && !isTombstone(first)) {
-                return new Single(main(first), sub(first), rowBytes(first), createRevision, version);
+                return new Single(main(first), sub(first), recordBytes(first), createRevision, version);
             }
-            int at = inChanges(first);
+            int position = inChanges(first);
             // Never the same array: the writer may be adding to it.
-            var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, at), 2 * inChanges(size));
-            if (at >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, createRevision, version);
+            var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
+            if (position >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, createRevision, version);
             var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
             return new Many(full, rest, (first + skipped) % CHUNK, size - first, createRevision, version);
         }
@@ -225,14 +225,14 @@ abstract sealed class KeyHistory {
     /** Position of the newest change at or below {@code revision}, -1 if there is none. */
     abstract int find(long revision);
 
-    abstract long main(int at);
+    abstract long main(int position);
 
-    abstract int sub(int at);
+    abstract int sub(int position);
 
     /** Length of the stored pair, 0 for a tombstone: a reader knows how long its answer is before it reads a row. */
-    abstract int rowBytes(int at);
+    abstract int recordBytes(int position);
 
-    abstract boolean isTombstone(int at);
+    abstract boolean isTombstone(int position);
 
     /** That of the newest pair; 0 if the newest change is a tombstone. */
     abstract long createRevision();
@@ -240,41 +240,42 @@ abstract sealed class KeyHistory {
     /** That of the newest pair; 0 if the newest change is a tombstone. */
     abstract long version();
 
-    abstract KeyHistory with(long newMain, long row, long newCreateRevision, long newVersion);
+    abstract KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion);
 
-    abstract KeyHistory from(int first);
+    abstract KeyHistory suffixFrom(int first);
 
-    private static long pair(int sub, int rowBytes) {
-        return (long) rowBytes << 32 | (long) sub << 1;
+    private static long putWord(int sub, int recordBytes) {
+        return (long) recordBytes << 32 | (long) sub << 1;
     }
 
-    private static long tombstone(int sub) {
+    private static long tombstoneWord(int sub) {
         return (long) sub << 1 | 1;
     }
 
-    static KeyHistory loaded(long main, int sub, int rowBytes, long createRevision, long version) {
-        return new Single(main, sub, rowBytes, createRevision, version);
+    static KeyHistory loaded(long main, int sub, int recordBytes, long createRevision, long version) {
+        return new Single(main, sub, recordBytes, createRevision, version);
     }
 
-    /** @param otherBytes as in {@link KeyValueDecoder#rowBytes} */
-    static KeyHistory created(long main, int sub, int otherBytes) {
-        return new Single(main, sub, KeyValueDecoder.rowBytes(otherBytes, main, 1), main, 1);
+    /** @param baseBytes as in {@link KeyValueDecoder#recordBytes} */
+    static KeyHistory created(long main, int sub, int baseBytes) {
+        return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), main, 1);
     }
 
-    /** @param otherBytes as in {@link KeyValueDecoder#rowBytes} */
-    final KeyHistory put(long main, int sub, int otherBytes) {
+    /** @param baseBytes as in {@link KeyValueDecoder#recordBytes} */
+    final KeyHistory put(long main, int sub, int baseBytes) {
         long created = isLive() ? createRevision() : main;
         long newVersion = version() + 1;
-        return with(main, pair(sub, KeyValueDecoder.rowBytes(otherBytes, created, newVersion)), created, newVersion);
+        return append(
+                main, putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)), created, newVersion);
     }
 
     /** A put whose pair is known: what was before it may be compacted away. */
-    final KeyHistory putLoaded(long main, int sub, int rowBytes, long createRevision, long version) {
-        return with(main, pair(sub, rowBytes), createRevision, version);
+    final KeyHistory putLoaded(long main, int sub, int recordBytes, long createRevision, long version) {
+        return append(main, putWord(sub, recordBytes), createRevision, version);
     }
 
     final KeyHistory deleted(long main, int sub) {
-        return with(main, tombstone(sub), 0, 0);
+        return append(main, tombstoneWord(sub), 0, 0);
     }
 
     /** True if the history is a single put, deleted or not. So a delete never unpacks a history. */
@@ -284,36 +285,36 @@ abstract sealed class KeyHistory {
 
     /** Writes a history that {@link #isPackable} as numbers of variable length. */
     final void pack(ByteBuffer out) {
-        putNumber(out, main(0));
-        putNumber(out, sub(0));
-        putNumber(out, rowBytes(0));
-        putNumber(out, version());
-        putNumber(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
-        if (!isLive()) putNumber(out, sub(1));
+        putVarint(out, main(0));
+        putVarint(out, sub(0));
+        putVarint(out, recordBytes(0));
+        putVarint(out, version());
+        putVarint(out, isLive() ? main(0) - createRevision() : main(1) - main(0));
+        if (!isLive()) putVarint(out, sub(1));
     }
 
     static KeyHistory unpack(ByteBuffer in) {
-        long main = number(in);
-        int sub = (int) number(in);
-        int rowBytes = (int) number(in);
-        long version = number(in);
-        long distance = number(in);
-        var put = new Single(main, sub, rowBytes, main - distance, version);
-        return version > 0 ? put : put.deleted(main + distance, (int) number(in));
+        long main = readVarint(in);
+        int sub = (int) readVarint(in);
+        int recordBytes = (int) readVarint(in);
+        long version = readVarint(in);
+        long distance = readVarint(in);
+        var put = new Single(main, sub, recordBytes, main - distance, version);
+        return version > 0 ? put : put.deleted(main + distance, (int) readVarint(in));
     }
 
-    static void putNumber(ByteBuffer out, long number) {
-        long rest = number;
+    static void putVarint(ByteBuffer out, long readVarint) {
+        long rest = readVarint;
         for (; rest >>> 7 != 0; rest >>>= 7) out.put((byte) (rest | 0x80));
         out.put((byte) rest);
     }
 
-    static long number(ByteBuffer in) {
-        long number = 0;
+    static long readVarint(ByteBuffer in) {
+        long readVarint = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = in.get();
-            number |= (next & 0x7fL) << shift;
-            if (next >= 0) return number;
+            readVarint |= (next & 0x7fL) << shift;
+            if (next >= 0) return readVarint;
         }
     }
 
@@ -324,14 +325,14 @@ abstract sealed class KeyHistory {
 
     /** True if the key had a pair at {@code revision}. */
     final boolean isLiveAt(long revision) {
-        int at = find(revision);
-        return at >= 0 && !isTombstone(at);
+        int position = find(revision);
+        return position >= 0 && !isTombstone(position);
     }
 
     /** True if this change is the newest one at or below {@code revision}. */
     final boolean isNewestAt(long revision, long main, int sub) {
-        int at = find(revision);
-        return at >= 0 && main(at) == main && sub(at) == sub;
+        int position = find(revision);
+        return position >= 0 && main(position) == main && sub(position) == sub;
     }
 
     /**
@@ -343,6 +344,6 @@ abstract sealed class KeyHistory {
         if (newest < 0) return this;
         int first = isTombstone(newest) ? newest + 1 : newest;
         if (first == size()) return null;
-        return first == 0 ? this : from(first);
+        return first == 0 ? this : suffixFrom(first);
     }
 }

@@ -61,35 +61,37 @@ final class KeyIndex {
     /**
      * Adds a put; the array is kept if the key is new. Writer only.
      *
-     * @param otherBytes as in {@link KeyValueDecoder#rowBytes}
+     * @param baseBytes as in {@link KeyValueDecoder#recordBytes}
      */
-    KeyHistory put(byte[] key, long main, int sub, int otherBytes) {
+    KeyHistory put(byte[] key, long main, int sub, int baseBytes) {
         return change(
                 key,
-                known -> known == null ? KeyHistory.created(main, sub, otherBytes) : known.put(main, sub, otherBytes));
+                existing -> existing == null
+                        ? KeyHistory.created(main, sub, baseBytes)
+                        : existing.put(main, sub, baseBytes));
     }
 
     /** Adds the deletion of a live key. Writer only. */
     void delete(byte[] key, long main, int sub) {
-        change(key, known -> Objects.requireNonNull(known).deleted(main, sub));
+        change(key, existing -> Objects.requireNonNull(existing).deleted(main, sub));
     }
 
     /** Replaces the history of a key, null if it is new, and returns the next one. Writer only. */
     synchronized KeyHistory change(byte[] key, Function<@Nullable KeyHistory, KeyHistory> change) {
-        var known = get(key);
-        var next = change.apply(known);
-        if (known != null && known.createRevision() == next.createRevision()) setHistory(key, next);
+        var existing = get(key);
+        var next = change.apply(existing);
+        if (existing != null && existing.createRevision() == next.createRevision()) setHistory(key, next);
         else setRoot(KeyNode.root(root.with(key, next)));
         return next;
     }
 
     /** Forgets what a compaction removes of one key. */
     synchronized void compact(byte[] key, long revision) {
-        var known = get(key);
-        if (known == null) return;
-        var left = known.compacted(revision);
+        var existing = get(key);
+        if (existing == null) return;
+        var left = existing.compacted(revision);
         if (left == null) setRoot(KeyNode.root(root.without(key)));
-        else if (left != known) setHistory(key, left);
+        else if (left != existing) setHistory(key, left);
     }
 
     private void setHistory(byte[] key, KeyHistory history) {

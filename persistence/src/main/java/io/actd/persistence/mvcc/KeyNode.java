@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class KeyNode {
     /** Keys of a leaf, children of a branch. One more is there until the node is split. */
-    static final int MOST = 64;
+    static final int MAX_FANOUT = 64;
 
     /** The node itself. */
     private static final int OBJECT_BYTES = 56;
@@ -22,17 +22,17 @@ abstract sealed class KeyNode {
     /** Keys that have a pair now. */
     final int live;
     /** From this revision on, the same keys have had a pair. */
-    final long changed;
+    final long livenessRevision;
     /** Smallest create revision of these pairs; {@link Long#MAX_VALUE} if there are none. */
-    final long firstCreated;
+    final long minCreateRevision;
     /** Greatest create revision of these pairs; 0 if there are none. */
-    final long lastCreated;
+    final long maxCreateRevision;
 
-    private KeyNode(int live, long changed, long firstCreated, long lastCreated) {
+    private KeyNode(int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
         this.live = live;
-        this.changed = changed;
-        this.firstCreated = firstCreated;
-        this.lastCreated = lastCreated;
+        this.livenessRevision = livenessRevision;
+        this.minCreateRevision = minCreateRevision;
+        this.maxCreateRevision = maxCreateRevision;
     }
 
     /** The heap for a reference to an array, and for the array unless it is null. */
@@ -42,34 +42,35 @@ abstract sealed class KeyNode {
 
     /** Keys with their histories, in order. */
     static final class Leaf extends KeyNode {
-        static final Leaf EMPTY = counted(LeafEntries.EMPTY);
+        static final Leaf EMPTY = withAggregates(LeafEntries.EMPTY);
 
         /** Replaced only by the same entries, packed anew. */
         private volatile LeafEntries entries;
 
-        private Leaf(LeafEntries entries, int live, long changed, long firstCreated, long lastCreated) {
-            super(live, changed, firstCreated, lastCreated);
+        private Leaf(
+                LeafEntries entries, int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
+            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
             this.entries = entries;
             this.heapBytes = OBJECT_BYTES + entries.heapBytes();
         }
 
-        private static Leaf counted(LeafEntries entries) {
+        private static Leaf withAggregates(LeafEntries entries) {
             int live = 0;
-            long changed = 0;
+            long livenessRevision = 0;
             long first = Long.MAX_VALUE;
             long last = 0;
             for (int at = 0; at < entries.size(); at++) {
                 var history = entries.history(at);
-                changed = Math.max(changed, cameOrWent(history));
+                livenessRevision = Math.max(livenessRevision, lastLivenessChange(history));
                 if (!history.isLive()) continue;
                 live++;
                 first = Math.min(first, history.createRevision());
                 last = Math.max(last, history.createRevision());
             }
-            return new Leaf(entries, live, changed, first, last);
+            return new Leaf(entries, live, livenessRevision, first, last);
         }
 
-        private static long cameOrWent(KeyHistory history) {
+        private static long lastLivenessChange(KeyHistory history) {
             return history.isLive() ? history.createRevision() : history.main(history.size() - 1);
         }
 
@@ -98,7 +99,7 @@ abstract sealed class KeyNode {
             var present = entries;
             heapBytes += present.setHistory(search(key), history);
             if (history.isPackable()) {
-                entries = present.tidy();
+                entries = present.repackIfWorthwhile();
                 heapBytes = OBJECT_BYTES + entries.heapBytes();
             }
             return heapBytes - before;
@@ -108,17 +109,19 @@ abstract sealed class KeyNode {
         KeyNode with(byte[] key, KeyHistory history) {
             int at = search(key);
             var newEntries = at >= 0 ? entries.replaced(at, key, history) : entries.inserted(~at, key, history);
-            long was = at >= 0 ? history(at).createRevision() : 0;
-            boolean wasBound = was == firstCreated || (was != 0 && was == lastCreated);
+            long oldCreateRevision = at >= 0 ? history(at).createRevision() : 0;
+            boolean wasBound = oldCreateRevision == minCreateRevision
+                    || (oldCreateRevision != 0 && oldCreateRevision == maxCreateRevision);
             // Keys of one transaction share their create revision, so the next key often keeps the bound in place.
-            if (wasBound && (at + 1 == size() || history(at + 1).createRevision() != was)) return counted(newEntries);
-            boolean comes = history.isLive();
+            if (wasBound && (at + 1 == size() || history(at + 1).createRevision() != oldCreateRevision))
+                return withAggregates(newEntries);
+            boolean isLive = history.isLive();
             return new Leaf(
                     newEntries,
-                    live + (comes ? 1 : 0) - (was != 0 ? 1 : 0),
-                    Math.max(changed, cameOrWent(history)),
-                    comes ? Math.min(firstCreated, history.createRevision()) : firstCreated,
-                    Math.max(lastCreated, history.createRevision()));
+                    live + (isLive ? 1 : 0) - (oldCreateRevision != 0 ? 1 : 0),
+                    Math.max(livenessRevision, lastLivenessChange(history)),
+                    isLive ? Math.min(minCreateRevision, history.createRevision()) : minCreateRevision,
+                    Math.max(maxCreateRevision, history.createRevision()));
         }
 
         @Override
@@ -126,12 +129,13 @@ abstract sealed class KeyNode {
         KeyNode without(byte[] key) {
             return size() == 1
                     ? null
-                    : new Leaf(entries.removed(search(key)), live, changed, firstCreated, lastCreated);
+                    : new Leaf(
+                            entries.removed(search(key)), live, livenessRevision, minCreateRevision, maxCreateRevision);
         }
 
         @Override
-        Leaf part(int from, int to) {
-            return counted(entries.pack(from, to));
+        Leaf subNode(int from, int to) {
+            return withAggregates(entries.pack(from, to));
         }
     }
 
@@ -141,24 +145,30 @@ abstract sealed class KeyNode {
         /** A lower bound for the keys of each child; the first child may also have smaller keys. */
         private final byte[][] keys;
 
-        private Branch(byte[][] keys, KeyNode[] children, int live, long changed, long firstCreated, long lastCreated) {
-            super(live, changed, firstCreated, lastCreated);
+        private Branch(
+                byte[][] keys,
+                KeyNode[] children,
+                int live,
+                long livenessRevision,
+                long minCreateRevision,
+                long maxCreateRevision) {
+            super(live, livenessRevision, minCreateRevision, maxCreateRevision);
             this.keys = keys;
             this.children = children;
         }
 
-        private static Branch counted(byte[][] keys, KeyNode[] children) {
+        private static Branch withAggregates(byte[][] keys, KeyNode[] children) {
             int live = 0;
-            long changed = 0;
+            long livenessRevision = 0;
             long first = Long.MAX_VALUE;
             long last = 0;
             for (var child : children) {
                 live += child.live;
-                changed = Math.max(changed, child.changed);
-                first = Math.min(first, child.firstCreated);
-                last = Math.max(last, child.lastCreated);
+                livenessRevision = Math.max(livenessRevision, child.livenessRevision);
+                first = Math.min(first, child.minCreateRevision);
+                last = Math.max(last, child.maxCreateRevision);
             }
-            var branch = new Branch(keys, children, live, changed, first, last);
+            var branch = new Branch(keys, children, live, livenessRevision, first, last);
             branch.heapBytes = OBJECT_BYTES;
             for (var child : children) branch.heapBytes += Integer.BYTES + child.heapBytes;
             for (var key : keys) branch.heapBytes += heapBytes(key);
@@ -197,34 +207,35 @@ abstract sealed class KeyNode {
         KeyNode with(byte[] key, KeyHistory history) {
             int at = childOf(key);
             var child = children[at].with(key, history);
-            if (child.size() <= MOST) return replaced(at, child);
+            if (child.size() <= MAX_FANOUT) return replaced(at, child);
             // Keys that come in ascending order leave full nodes behind.
-            int cut = Arrays.equals(child.key(MOST), key) ? MOST : MOST / 2;
+            int splitAt = Arrays.equals(child.key(MAX_FANOUT), key) ? MAX_FANOUT : MAX_FANOUT / 2;
             var newKeys = Arrays.copyOf(keys, keys.length + 1);
             var newChildren = Arrays.copyOf(children, keys.length + 1);
             System.arraycopy(keys, at + 1, newKeys, at + 2, keys.length - at - 1);
             System.arraycopy(children, at + 1, newChildren, at + 2, keys.length - at - 1);
             if (at == 0) newKeys[0] = child.key(0); // smaller ones may have come
-            newKeys[at + 1] = child.key(cut);
-            newChildren[at] = child.part(0, cut);
-            newChildren[at + 1] = child.part(cut, MOST + 1);
-            return counted(newKeys, newChildren);
+            newKeys[at + 1] = child.key(splitAt);
+            newChildren[at] = child.subNode(0, splitAt);
+            newChildren[at + 1] = child.subNode(splitAt, MAX_FANOUT + 1);
+            return withAggregates(newKeys, newChildren);
         }
 
         private Branch replaced(int at, KeyNode child) {
             var old = children[at];
             var newChildren = children.clone();
             newChildren[at] = child;
-            boolean countAnew = (old.firstCreated == firstCreated && child.firstCreated > firstCreated)
-                    || (old.lastCreated == lastCreated && child.lastCreated < lastCreated);
-            if (countAnew) return counted(keys, newChildren);
+            boolean recount = (old.minCreateRevision == minCreateRevision
+                            && child.minCreateRevision > minCreateRevision)
+                    || (old.maxCreateRevision == maxCreateRevision && child.maxCreateRevision < maxCreateRevision);
+            if (recount) return withAggregates(keys, newChildren);
             var branch = new Branch(
                     keys,
                     newChildren,
                     live - old.live + child.live,
-                    Math.max(changed, child.changed),
-                    Math.min(firstCreated, child.firstCreated),
-                    Math.max(lastCreated, child.lastCreated));
+                    Math.max(livenessRevision, child.livenessRevision),
+                    Math.min(minCreateRevision, child.minCreateRevision),
+                    Math.max(maxCreateRevision, child.maxCreateRevision));
             branch.heapBytes = heapBytes - old.heapBytes + child.heapBytes;
             return branch;
         }
@@ -235,34 +246,34 @@ abstract sealed class KeyNode {
             int at = childOf(key);
             var child = children[at].without(key);
             if (child != null) return replaced(at, child);
-            return keys.length == 1 ? null : counted(closed(keys, at), closed(children, at));
+            return keys.length == 1 ? null : withAggregates(removeAt(keys, at), removeAt(children, at));
         }
 
         @Override
-        Branch part(int from, int to) {
-            return counted(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(children, from, to));
+        Branch subNode(int from, int to) {
+            return withAggregates(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(children, from, to));
         }
     }
 
     /** A root for so many keys: one more level if there are too many, fewer if one child is left. */
     static KeyNode root(@Nullable KeyNode node) {
         if (node == null) return Leaf.EMPTY;
-        if (node.size() > MOST) {
-            int half = MOST / 2;
-            KeyNode[] halves = {node.part(0, half), node.part(half, node.size())};
-            return Branch.counted(new byte[][] {node.key(0), node.key(half)}, halves);
+        if (node.size() > MAX_FANOUT) {
+            int half = MAX_FANOUT / 2;
+            KeyNode[] halves = {node.subNode(0, half), node.subNode(half, node.size())};
+            return Branch.withAggregates(new byte[][] {node.key(0), node.key(half)}, halves);
         }
         return node instanceof Branch branch && branch.children.length == 1 ? root(branch.children[0]) : node;
     }
 
     /** The root over these leaves, which are in order and not empty. */
-    static KeyNode over(List<LeafEntries> leaves) {
-        var nodes = leaves.stream().map(Leaf::counted).toArray(KeyNode[]::new);
+    static KeyNode build(List<LeafEntries> leaves) {
+        var nodes = leaves.stream().map(Leaf::withAggregates).toArray(KeyNode[]::new);
         while (nodes.length > 1) {
-            var parents = new KeyNode[Math.ceilDiv(nodes.length, MOST)];
+            var parents = new KeyNode[Math.ceilDiv(nodes.length, MAX_FANOUT)];
             for (int i = 0; i < parents.length; i++) {
-                var children = Arrays.copyOfRange(nodes, i * MOST, Math.min(nodes.length, (i + 1) * MOST));
-                parents[i] = Branch.counted(
+                var children = Arrays.copyOfRange(nodes, i * MAX_FANOUT, Math.min(nodes.length, (i + 1) * MAX_FANOUT));
+                parents[i] = Branch.withAggregates(
                         Arrays.stream(children).map(child -> child.key(0)).toArray(byte[][]::new), children);
             }
             nodes = parents;
@@ -270,14 +281,14 @@ abstract sealed class KeyNode {
         return nodes[0];
     }
 
-    private static <T> T[] closed(T[] items, int at) {
+    private static <T> T[] removeAt(T[] items, int at) {
         var left = Arrays.copyOf(items, items.length - 1);
         System.arraycopy(items, at + 1, left, at, left.length - at);
         return left;
     }
 
     /** The place of the first key at or above the given one; the length if there is none. */
-    final int from(byte[] key) {
+    final int lowerBound(byte[] key) {
         int at = search(key);
         return at >= 0 ? at : ~at;
     }
@@ -306,5 +317,5 @@ abstract sealed class KeyNode {
     /** This index without a key that it has, which has no pair now; null if that was the last. */
     abstract @Nullable KeyNode without(byte[] key);
 
-    abstract KeyNode part(int from, int to);
+    abstract KeyNode subNode(int lowerBound, int to);
 }

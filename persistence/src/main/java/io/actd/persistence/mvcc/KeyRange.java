@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
  * from {@code key} on, anything else is [key, end).
  */
 public record KeyRange(ByteString key, ByteString end) {
-    private static final ByteString OPEN = ByteString.copyFrom(new byte[] {0});
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 
     public static KeyRange of(ByteString key, ByteString end) {
         return new KeyRange(key, end);
@@ -19,17 +19,17 @@ public record KeyRange(ByteString key, ByteString end) {
 
     /** True if the range has no upper end. */
     public boolean isOpen() {
-        return end.equals(OPEN);
+        return end.equals(OPEN_END);
     }
 
     /** The part of this range above one of its keys. Not for a single key. */
-    public KeyRange after(ByteString member) {
-        return new KeyRange(member.concat(OPEN), end);
+    public KeyRange after(ByteString boundary) {
+        return new KeyRange(boundary.concat(OPEN_END), end);
     }
 
     /** The part of this range below one of its keys, which must not be its first possible key. */
-    KeyRange before(ByteString member) {
-        return new KeyRange(key, member);
+    KeyRange before(ByteString boundary) {
+        return new KeyRange(key, boundary);
     }
 
     public boolean contains(ByteString candidate) {

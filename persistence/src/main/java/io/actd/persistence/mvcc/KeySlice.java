@@ -37,12 +37,12 @@ final class KeySlice {
     }
 
     private static long count(KeyNode node, byte @Nullable [] from, byte @Nullable [] to, ReadRevision revision) {
-        if (from == null && to == null && node.changed <= revision.complete()) return node.live;
+        if (from == null && to == null && node.livenessRevision <= revision.complete()) return node.live;
         long count = 0;
         switch (node) {
             case Leaf leaf -> {
-                int end = to == null ? leaf.size() : leaf.from(to);
-                for (int i = from == null ? 0 : leaf.from(from); i < end; i++) {
+                int end = to == null ? leaf.size() : leaf.lowerBound(to);
+                for (int i = from == null ? 0 : leaf.lowerBound(from); i < end; i++) {
                     if (revision.liveIn(leaf.history(i)) >= 0) count++;
                 }
             }
@@ -58,17 +58,17 @@ final class KeySlice {
     }
 
     /** The key whose pair was created last, of those created before that revision; null if there is none. */
-    byte @Nullable [] createdLast(long before) {
+    byte @Nullable [] lastCreatedKey(long before) {
         var search = new Search(before, false);
-        search.look(index.root(), from, to);
-        return search.found;
+        search.visit(index.root(), from, to);
+        return search.bestKey;
     }
 
     /** The key whose pair was created first; null if there is none. */
-    byte @Nullable [] createdFirst() {
+    byte @Nullable [] firstCreatedKey() {
         var search = new Search(Long.MAX_VALUE, true);
-        search.look(index.root(), from, to);
-        return search.found;
+        search.visit(index.root(), from, to);
+        return search.bestKey;
     }
 
     /** Leaves out all nodes that can have nothing better than what was found. */
@@ -76,7 +76,7 @@ final class KeySlice {
         private final long before;
         private final boolean first;
         private long revision;
-        private byte @Nullable [] found;
+        private byte @Nullable [] bestKey;
 
         Search(long before, boolean first) {
             this.before = before;
@@ -84,20 +84,22 @@ final class KeySlice {
             this.revision = first ? before : 0;
         }
 
-        void look(KeyNode node, byte @Nullable [] from, byte @Nullable [] to) {
-            if (first ? node.firstCreated >= revision : node.lastCreated <= revision || node.firstCreated >= before) {
+        void visit(KeyNode node, byte @Nullable [] from, byte @Nullable [] to) {
+            if (first
+                    ? node.minCreateRevision >= revision
+                    : node.maxCreateRevision <= revision || node.minCreateRevision >= before) {
                 return;
             }
             switch (node) {
                 case Leaf leaf -> {
-                    int end = to == null ? leaf.size() : leaf.from(to);
-                    for (int i = from == null ? 0 : leaf.from(from); i < end; i++) {
+                    int end = to == null ? leaf.size() : leaf.lowerBound(to);
+                    for (int i = from == null ? 0 : leaf.lowerBound(from); i < end; i++) {
                         long created = leaf.history(i).createRevision();
                         if (created == 0 || (first ? created >= revision : created <= revision || created >= before)) {
                             continue;
                         }
                         revision = created;
-                        found = leaf.key(i);
+                        bestKey = leaf.key(i);
                     }
                 }
                 case Branch branch -> {
@@ -106,9 +108,10 @@ final class KeySlice {
                     var order = IntStream.rangeClosed(begin, end).boxed();
                     // The youngest first: else each child would improve on the one before, if keys were created in
                     // their order.
-                    if (!first) order = order.sorted(Comparator.comparingLong(i -> -branch.children[i].lastCreated));
+                    if (!first)
+                        order = order.sorted(Comparator.comparingLong(i -> -branch.children[i].maxCreateRevision));
                     for (int i : order.toList()) {
-                        look(branch.children[i], i == begin ? from : null, i == end ? to : null);
+                        visit(branch.children[i], i == begin ? from : null, i == end ? to : null);
                     }
                 }
             }
@@ -157,8 +160,8 @@ final class KeySlice {
                 }
                 return false;
             }
-            int first = node.from(restFrom);
-            int end = restTo == null ? node.size() : node.from(restTo);
+            int first = node.lowerBound(restFrom);
+            int end = restTo == null ? node.size() : node.lowerBound(restTo);
             if (first >= end) return false;
             leaf = (Leaf) node;
             at = descending ? end - 1 : first;

@@ -18,9 +18,9 @@ final class KeyValueDecoder {
     private KeyValueDecoder() {}
 
     /** The whole pair; it keeps the row's array instead of copying out of it. */
-    static KeyValue parse(byte[] row) {
+    static KeyValue parse(byte[] record) {
         try {
-            var input = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
+            var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
             input.enableAliasing(true);
             return KeyValue.parser().parseFrom(input);
         } catch (InvalidProtocolBufferException e) {
@@ -29,22 +29,22 @@ final class KeyValueDecoder {
     }
 
     /** The key alone; empty for the row without value that {@code --bump-revision} leaves. */
-    static byte[] key(byte[] row) {
-        return head(row).key;
+    static byte[] key(byte[] record) {
+        return metadata(record).key;
     }
 
     /** The parts of a pair that the index needs; never compared. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Head(byte[] key, long createRevision, long version, long lease) {}
+    record Metadata(byte[] key, long createRevision, long version, long lease) {}
 
     /** All but the value. */
-    static Head head(byte[] row) {
+    static Metadata metadata(byte[] record) {
         var key = NO_KEY;
         long createRevision = 0;
         long version = 0;
         long lease = 0;
         try {
-            var input = CodedInputStream.newInstance(row);
+            var input = CodedInputStream.newInstance(record);
             for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
                 switch (WireFormat.getTagFieldNumber(tag)) {
                     case KeyValue.KEY_FIELD_NUMBER -> key = input.readByteArray();
@@ -57,11 +57,11 @@ final class KeyValueDecoder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Head(key, createRevision, version, lease);
+        return new Metadata(key, createRevision, version, lease);
     }
 
     /** Length of a row without what only the history of its key knows: create revision and version. */
-    static int otherBytes(ByteString key, ByteString value, long modRevision, long lease) {
+    static int baseBytes(ByteString key, ByteString value, long modRevision, long lease) {
         int bytes = CodedOutputStream.computeBytesSize(KeyValue.KEY_FIELD_NUMBER, key)
                 + CodedOutputStream.computeInt64Size(KeyValue.MOD_REVISION_FIELD_NUMBER, modRevision);
         if (!value.isEmpty()) bytes += CodedOutputStream.computeBytesSize(KeyValue.VALUE_FIELD_NUMBER, value);
@@ -70,8 +70,8 @@ final class KeyValueDecoder {
     }
 
     /** Length of the whole row. */
-    static int rowBytes(int otherBytes, long createRevision, long version) {
-        return otherBytes
+    static int recordBytes(int baseBytes, long createRevision, long version) {
+        return baseBytes
                 + CodedOutputStream.computeInt64Size(KeyValue.CREATE_REVISION_FIELD_NUMBER, createRevision)
                 + CodedOutputStream.computeInt64Size(KeyValue.VERSION_FIELD_NUMBER, version);
     }
@@ -85,11 +85,11 @@ final class KeyValueDecoder {
     }
 
     /** The event that a row records, without {@code prev_kv} (spec W-11). */
-    static Event event(byte[] rowKey, KeyValue row) {
-        boolean deleted = RevisionKeys.isTombstone(rowKey);
+    static Event event(byte[] recordKey, KeyValue record) {
+        boolean deleted = RevisionKeys.isTombstone(recordKey);
         return Event.newBuilder()
                 .setType(deleted ? Event.EventType.DELETE : Event.EventType.PUT)
-                .setKv(deleted ? deleted(row.getKey(), RevisionKeys.main(rowKey)) : row)
+                .setKv(deleted ? deleted(record.getKey(), RevisionKeys.main(recordKey)) : record)
                 .build();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyValueReader {
     /** Place of a row in the history. */
-    private record Place(long main, int sub) {
+    private record CacheKey(long main, int sub) {
         @Override
         public int hashCode() {
             return Long.hashCode(main * 31 + sub);
@@ -34,20 +34,20 @@ final class KeyValueReader {
     }
 
     /** Takes what a read finds, by the positions in its answer. */
-    private interface Found {
-        void cached(int position, KeyValue pair);
+    private interface ResultSink {
+        void onCacheHit(int position, KeyValue kv);
 
-        void stored(Miss miss, byte[] row);
+        void onCacheMiss(Miss miss, byte[] record);
     }
 
     private static final int OVERHEAD_BYTES = 200;
     // So few misses are cheaper as single gets than as a scan.
-    private static final int SINGLE_GETS = 4;
+    private static final int MAX_POINT_LOOKUPS = 4;
     // A seek costs about as much as stepping over so many rows.
     private static final int STEPS_BEFORE_SEEK = 8;
 
     private final BufferedBackend backend;
-    private final Cache<Place, KeyValue> cache;
+    private final Cache<CacheKey, KeyValue> cache;
     private final long cacheableBytesPerRead;
 
     KeyValueReader(BufferedBackend backend, long cacheBytes) {
@@ -56,7 +56,7 @@ final class KeyValueReader {
         // Maintenance on the caller's thread: the store starts none of its own.
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(cacheBytes)
-                .weigher((Place place, KeyValue kv) -> weight(kv))
+                .weigher((CacheKey cacheKey, KeyValue kv) -> weight(kv))
                 .executor(Runnable::run)
                 .build();
     }
@@ -72,102 +72,103 @@ final class KeyValueReader {
     /** Null if there is no such row: it was compacted away. */
     @Nullable
     KeyValue get(long main, int sub) {
-        var place = new Place(main, sub);
-        var cached = cache.getIfPresent(place);
+        var cacheKey = new CacheKey(main, sub);
+        var cached = cache.getIfPresent(cacheKey);
         if (cached != null) return cached;
-        var row = backend.get(Bucket.KEY, RevisionKeys.put(main, sub));
-        if (row == null) return null;
-        var kv = KeyValueDecoder.parse(row);
-        cache.put(place, kv);
+        var record = backend.get(Bucket.KEY, RevisionKeys.put(main, sub));
+        if (record == null) return null;
+        var kv = KeyValueDecoder.parse(record);
+        cache.put(cacheKey, kv);
         return kv;
     }
 
     /**
      * All selected pairs in their order; null if a row is missing.
      *
-     * @param once whether they are unlikely to be read again, so that they stay out of the cache
+     * @param bypassCache whether they are unlikely to be read again, so that they stay out of the cache
      */
     @Nullable
-    List<KeyValue> getAll(RangeSelection selection, boolean once) {
-        var pairs = new KeyValue[selection.size()];
-        boolean complete = find(selection, new Found() {
-            private long cacheable = once ? 0 : cacheableBytesPerRead;
+    List<KeyValue> getAll(RangeSelection selection, boolean bypassCache) {
+        var keyValues = new KeyValue[selection.size()];
+        boolean complete = find(selection, new ResultSink() {
+            private long cacheable = bypassCache ? 0 : cacheableBytesPerRead;
 
             @Override
-            public void cached(int position, KeyValue pair) {
-                pairs[position] = pair;
+            public void onCacheHit(int position, KeyValue kv) {
+                keyValues[position] = kv;
             }
 
             @Override
-            public void stored(Miss miss, byte[] row) {
-                var pair = KeyValueDecoder.parse(row);
-                pairs[miss.position] = pair;
-                cacheable -= weight(pair);
+            public void onCacheMiss(Miss miss, byte[] record) {
+                var kv = KeyValueDecoder.parse(record);
+                keyValues[miss.position] = kv;
+                cacheable -= weight(kv);
                 // A large read must not push out everything else.
-                if (cacheable >= 0) cache.put(new Place(miss.main, miss.sub), pair);
+                if (cacheable >= 0) cache.put(new CacheKey(miss.main, miss.sub), kv);
             }
         });
-        return complete ? Collections.unmodifiableList(Arrays.asList(pairs)) : null;
+        return complete ? Collections.unmodifiableList(Arrays.asList(keyValues)) : null;
     }
 
     /**
      * All selected pairs as they are stored, which is the encoding of a {@link KeyValue}; null if a row is missing. For a read
      * that is so long that it would push all other pairs out of the cache.
      */
-    byte @Nullable [][] getRows(RangeSelection selection) {
-        var rows = new byte[selection.size()][];
-        boolean complete = find(selection, new Found() {
+    byte @Nullable [][] getEncoded(RangeSelection selection) {
+        var records = new byte[selection.size()][];
+        boolean complete = find(selection, new ResultSink() {
             @Override
-            public void cached(int position, KeyValue pair) {
-                rows[position] = pair.toByteArray();
+            public void onCacheHit(int position, KeyValue kv) {
+                records[position] = kv.toByteArray();
             }
 
             @Override
-            public void stored(Miss miss, byte[] row) {
-                rows[miss.position] = row;
+            public void onCacheMiss(Miss miss, byte[] record) {
+                records[miss.position] = record;
             }
         });
-        return complete ? rows : null;
+        return complete ? records : null;
     }
 
-    private boolean find(RangeSelection selection, Found found) {
+    private boolean find(RangeSelection selection, ResultSink sink) {
         var misses = new ArrayList<Miss>();
         for (int i = 0; i < selection.size(); i++) {
-            var cached = cache.getIfPresent(new Place(selection.main(i), selection.sub(i)));
-            if (cached != null) found.cached(i, cached);
+            var cached = cache.getIfPresent(new CacheKey(selection.main(i), selection.sub(i)));
+            if (cached != null) sink.onCacheHit(i, cached);
             else misses.add(new Miss(selection.main(i), selection.sub(i), i));
         }
-        return misses.size() <= SINGLE_GETS ? fetchEach(misses, found) : fetchByScan(misses, found);
+        return misses.size() <= MAX_POINT_LOOKUPS ? fetchEach(misses, sink) : fetchByScan(misses, sink);
     }
 
-    private boolean fetchEach(List<Miss> misses, Found found) {
+    private boolean fetchEach(List<Miss> misses, ResultSink sink) {
         for (var miss : misses) {
-            var row = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
-            if (row == null) return false;
-            found.stored(miss, row);
+            var record = backend.get(Bucket.KEY, RevisionKeys.put(miss.main, miss.sub));
+            if (record == null) return false;
+            sink.onCacheMiss(miss, record);
         }
         return true;
     }
 
     // One pass over the rows in their own order, stepping over small gaps.
-    private boolean fetchByScan(List<Miss> misses, Found found) {
+    private boolean fetchByScan(List<Miss> misses, ResultSink sink) {
         Collections.sort(misses);
         var first = misses.getFirst();
         var last = misses.getLast();
-        try (var rows =
+        try (var records =
                 backend.scan(Bucket.KEY, RevisionKeys.put(first.main, first.sub), RevisionKeys.start(last.main + 1))) {
-            boolean onRow = rows.next();
+            boolean onRecord = records.next();
             for (var miss : misses) {
                 var key = RevisionKeys.put(miss.main, miss.sub);
                 int steps = 0;
-                while (onRow && Arrays.compareUnsigned(rows.key(), key) < 0) {
-                    if (++steps > STEPS_BEFORE_SEEK || miss.main - RevisionKeys.main(rows.key()) > STEPS_BEFORE_SEEK) {
-                        rows.seek(key);
+                while (onRecord && Arrays.compareUnsigned(records.key(), key) < 0) {
+                    if (++steps > STEPS_BEFORE_SEEK
+                            || miss.main - RevisionKeys.main(records.key()) > STEPS_BEFORE_SEEK) {
+                        records.seek(key);
                     }
-                    onRow = rows.next();
+                    onRecord = records.next();
                 }
-                if (!onRow || !Arrays.equals(rows.key(), key)) return false;
-                found.stored(miss, rows.value());
+                if (!onRecord || !Arrays.equals(records.key(), key)) return false;
+                sink.onCacheMiss(miss, records.value());
             }
         }
         return true;

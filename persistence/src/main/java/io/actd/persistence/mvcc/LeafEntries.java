@@ -21,9 +21,10 @@ final class LeafEntries {
     static final LeafEntries EMPTY = new LeafEntries(new byte[0], 0, new char[0], NO_KEYS, NO_HISTORIES);
 
     /** Longer keys are never packed, so that every offset fits into 16 bits. */
-    static final int MOST_KEY_BYTES = Character.MAX_VALUE / (KeyNode.MOST + 1) - 1 - KeyHistory.MOST_PACKED_BYTES;
+    static final int MAX_PACKED_KEY_BYTES =
+            Character.MAX_VALUE / (KeyNode.MAX_FANOUT + 1) - 1 - KeyHistory.MAX_PACKED_BYTES;
 
-    private static final int WORTH_PACKING = 16;
+    private static final int REPACK_THRESHOLD = 16;
 
     /** This object, and the headers and padding of its first two arrays. */
     private static final int OBJECTS_BYTES = 72;
@@ -46,10 +47,10 @@ final class LeafEntries {
 
     /** The first entries of these arrays, at least one. The arrays are not kept. */
     static LeafEntries of(byte[][] keys, KeyHistory[] histories, int size) {
-        int prefix = Math.min(PackedKeyMap.sharedBytes(keys[0], keys[size - 1]), MOST_KEY_BYTES);
-        int room = prefix;
-        for (int at = 0; at < size; at++) room += maxEntryBytes(keys[at]);
-        var out = ByteBuffer.allocate(room).put(keys[0], 0, prefix);
+        int prefix = Math.min(PackedKeyMap.sharedBytes(keys[0], keys[size - 1]), MAX_PACKED_KEY_BYTES);
+        int capacity = prefix;
+        for (int at = 0; at < size; at++) capacity += maxEntryBytes(keys[at]);
+        var out = ByteBuffer.allocate(capacity).put(keys[0], 0, prefix);
         var offsets = new char[size];
         var longKeys = NO_KEYS;
         var unpacked = NO_HISTORIES;
@@ -63,11 +64,11 @@ final class LeafEntries {
     }
 
     private static boolean isLong(byte[] key) {
-        return key.length > MOST_KEY_BYTES;
+        return key.length > MAX_PACKED_KEY_BYTES;
     }
 
     private static int maxEntryBytes(byte[] key) {
-        return 1 + KeyHistory.MOST_PACKED_BYTES + (isLong(key) ? 0 : key.length);
+        return 1 + KeyHistory.MAX_PACKED_BYTES + (isLong(key) ? 0 : key.length);
     }
 
     private static void write(ByteBuffer out, byte[] key, int prefixBytes, KeyHistory history) {
@@ -213,7 +214,7 @@ final class LeafEntries {
     }
 
     /** The same entries, packed anew if that is worth it. */
-    LeafEntries tidy() {
+    LeafEntries repackIfWorthwhile() {
         int packable = 0;
         int others = 0;
         for (var history : histories) {
@@ -221,7 +222,7 @@ final class LeafEntries {
             if (history.isPackable()) packable++;
             else others++;
         }
-        return packable < WORTH_PACKING && others > 0 ? this : pack(0, size());
+        return packable < REPACK_THRESHOLD && others > 0 ? this : pack(0, size());
     }
 
     /** Some of the entries, at least one. */

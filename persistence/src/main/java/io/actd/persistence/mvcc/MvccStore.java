@@ -26,32 +26,32 @@ public final class MvccStore {
     public static final int MIN_KEY_COST_BYTES = 512;
 
     /** About how many bytes are rewritten at a time when space is given back. */
-    private static final long SLICE_BYTES = 4 << 20;
+    private static final long RECLAIM_CHUNK_BYTES = 4 << 20;
 
-    private static final long WORTH_RECLAIMING_BYTES = 16 << 20;
+    private static final long MIN_RECLAIMABLE_BYTES = 16 << 20;
 
     /** Sorts behind every id of eight bytes, and behind every name. */
-    private static final byte[] BEHIND_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
+    private static final byte[] AFTER_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
     // A read picks its revision, reads without any lock, and then looks at the compacted revision again. If that has
     // passed the revision of the read, pairs may be missing, and the answer is thrown away.
 
     /** Called while loading, for each live pair that has a lease. */
     @FunctionalInterface
-    public interface LeasedPairs {
-        void pair(ByteString key, long lease);
+    public interface LeaseAttachmentListener {
+        void onAttached(ByteString key, long lease);
     }
 
     private final BufferedBackend backend;
     private final Environment environment;
     private final KeyIndex index;
-    private final KeyValueReader rows;
+    private final KeyValueReader keyValueReader;
     private final RangeReader reader;
     private final CompactionQueue compactions;
     private final OpenReads openReads;
     private final OperationCounters operations = new OperationCounters();
     // Keys and values of all rows of bucket key; those of other buckets are few and small.
-    private final RecordStats storedRows;
-    private final Object defragmenting = new Object();
+    private final RecordStats recordStats;
+    private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
     private volatile long revision;
@@ -65,20 +65,20 @@ public final class MvccStore {
             BufferedBackend backend,
             Environment environment,
             StoreLoader loaded,
-            LeasedPairs leasedPairs,
+            LeaseAttachmentListener leaseListener,
             long cacheBytes) {
         this.backend = backend;
         this.environment = environment;
         this.index = loaded.index();
-        this.rows = new KeyValueReader(backend, cacheBytes);
-        this.reader = new RangeReader(index, rows);
+        this.keyValueReader = new KeyValueReader(backend, cacheBytes);
+        this.reader = new RangeReader(index, keyValueReader);
         this.compactions = new CompactionQueue(backend);
         this.openReads = new OpenReads(environment.clock());
-        this.storedRows = new RecordStats(loaded.rows(), loaded.rowBytes());
+        this.recordStats = new RecordStats(loaded.records(), loaded.recordBytes());
         this.keyCount = index.liveKeys();
-        loaded.tell(leasedPairs);
-        long scheduled = StoreLoader.marked(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
-        long finished = StoreLoader.marked(backend.get(Bucket.META, CompactionQueue.FINISHED));
+        loaded.drainLeases(leaseListener);
+        long scheduled = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.SCHEDULED));
+        long finished = StoreLoader.decodeRevision(backend.get(Bucket.META, CompactionQueue.FINISHED));
         // FM-66; R-9: never below the last accepted compaction.
         this.revision = Math.max(Math.max(1, loaded.lastMain()), Math.max(scheduled, finished));
         this.compactedRevision = Math.max(scheduled, finished);
@@ -86,21 +86,22 @@ public final class MvccStore {
     }
 
     /** Loads the key index from the backend (spec FM-66); the caller must resume an interrupted compaction. */
-    public static MvccStore load(BufferedBackend backend, Environment environment, LeasedPairs leasedPairs) {
+    public static MvccStore load(
+            BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener) {
         return load(
                 backend,
                 environment,
-                leasedPairs,
+                leaseListener,
                 environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes());
     }
 
     /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
     public static MvccStore load(
-            BufferedBackend backend, Environment environment, LeasedPairs leasedPairs, long cacheBytes) {
+            BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener, long cacheBytes) {
         var loader = new StoreLoader(
                 environment.memory().of(MemoryBudgets.Budget.STATE).limitBytes() / 4);
         backend.forEach(Bucket.KEY, loader::add);
-        return new MvccStore(backend, environment, loader, leasedPairs, cacheBytes);
+        return new MvccStore(backend, environment, loader, leaseListener, cacheBytes);
     }
 
     /** Main revision of the last finished write; 1 in a new store (spec R-1). */
@@ -125,7 +126,7 @@ public final class MvccStore {
 
     /** The heap that cached key-values take, in bytes. */
     public long cacheBytes() {
-        return rows.cachedBytes();
+        return keyValueReader.cachedBytes();
     }
 
     /** Reads and writes since it was loaded. */
@@ -140,30 +141,30 @@ public final class MvccStore {
 
     /** Bytes of the rows that were loaded or written since. Monotonic. */
     public long writtenBytes() {
-        return storedRows.addedBytes();
+        return recordStats.addedBytes();
     }
 
     /** Bytes of the rows no compaction has removed: what would be left of {@link #sizeBytes} at best. */
     public long sizeInUseBytes() {
-        return storedRows.bytes();
+        return recordStats.bytes();
     }
 
     /**
      * All rows as of the last flush, with upper limits for bucket {@code key}, for readers that must know its size before they
      * read it.
      *
-     * @param mostBytes of their keys and values
+     * @param maxBytes of their keys and values
      */
-    public record Flushed(Backend.View view, long mostRows, long mostBytes) {}
+    public record FlushedView(Backend.View view, long maxRecords, long maxBytes) {}
 
     /** Its view must be closed. */
-    public Flushed flushed() {
+    public FlushedView flushedView() {
         // The order matters: rows counted as removed before are surely not in the view, and rows in the view are surely
         // counted as added after.
-        long removed = storedRows.removed();
-        long removedBytes = storedRows.removedBytes();
-        var view = backend.flushed();
-        return new Flushed(view, storedRows.added() - removed, storedRows.addedBytes() - removedBytes);
+        long removed = recordStats.removed();
+        long removedBytes = recordStats.removedBytes();
+        var view = backend.flushedView();
+        return new FlushedView(view, recordStats.added() - removed, recordStats.addedBytes() - removedBytes);
     }
 
     /**
@@ -173,15 +174,15 @@ public final class MvccStore {
      * @param limit 0: all; -1: count only, no pairs
      */
     public RangeResult range(KeyRange range, long atRevision, long limit) {
-        operations.range();
+        operations.recordRange();
         while (true) {
             long current = revision;
-            var refusal = refusalAt(atRevision, current);
-            if (refusal != null) return new RangeResult(refusal, current, 0, List.of());
+            var error = checkRevision(atRevision, current);
+            if (error != null) return new RangeResult(error, current, 0, List.of());
             long at = atRevision > 0 ? atRevision : current;
             var result = reader.read(range, at, limit, current);
             if (at >= compactedRevision) {
-                if (result == null) throw missingRow(at);
+                if (result == null) throw missingRecord(at);
                 return result;
             }
             // A compaction came in between: try again, and either see it or read at a newer revision.
@@ -194,7 +195,7 @@ public final class MvccStore {
      * @throws ReadCompactedException if the revision is compacted
      */
     public ReadTxn read(long oldestRevision) {
-        var txn = new ReadTxn(index, rows, openReads, oldestRevision);
+        var txn = new ReadTxn(index, keyValueReader, openReads, oldestRevision);
         if (oldestRevision >= compactedRevision) return txn;
         txn.close();
         throw new ReadCompactedException(oldestRevision);
@@ -221,29 +222,29 @@ public final class MvccStore {
             var history = keys.history();
             int live = at.liveIn(history);
             if (live >= 0) found++;
-            bytes += Math.max(MIN_KEY_COST_BYTES, live < 0 ? 0 : history.rowBytes(live));
+            bytes += Math.max(MIN_KEY_COST_BYTES, live < 0 ? 0 : history.recordBytes(live));
         }
         return new ReadCost(found, bytes);
     }
 
     /** The live key of the range that was created first, null if there is none. Reads no row. */
-    public @Nullable ByteString createdFirst(KeyRange range) {
-        var first = index.slice(range).createdFirst();
+    public @Nullable ByteString firstCreatedKey(KeyRange range) {
+        var first = index.slice(range).firstCreatedKey();
         return first == null ? null : ByteString.copyFrom(first);
     }
 
-    /** As {@link #createdFirst}, of those created before that revision the last. */
-    public @Nullable ByteString createdLast(KeyRange range, long before) {
-        var last = index.slice(range).createdLast(before);
+    /** As {@link #firstCreatedKey}, of those created before that revision the last. */
+    public @Nullable ByteString lastCreatedKey(KeyRange range, long before) {
+        var last = index.slice(range).lastCreatedKey(before);
         return last == null ? null : ByteString.copyFrom(last);
     }
 
     /** The pair as of a revision, null if absent, compacted or in the future: for prev_kv of events (spec W-12). */
     public @Nullable KeyValue getAt(ByteString key, long atRevision) {
-        if (atRevision <= 0 || refusalAt(atRevision, revision) != null) return null;
+        if (atRevision <= 0 || checkRevision(atRevision, revision) != null) return null;
         var result = reader.read(KeyRange.of(key, ByteString.EMPTY), atRevision, 0, atRevision);
         if (atRevision < compactedRevision) return null;
-        if (result == null) throw missingRow(atRevision);
+        if (result == null) throw missingRecord(atRevision);
         return result.kvs().isEmpty() ? null : result.kvs().getFirst();
     }
 
@@ -254,27 +255,27 @@ public final class MvccStore {
         return new StoreWriteTxn(this, index, reader, backend);
     }
 
-    void finish(long newRevision, long addedKeys, long addedRows, long addedBytes) {
+    void finish(long newRevision, long addedKeys, long addedRecords, long addedBytes) {
         writing = false;
         if (newRevision == revision) return;
-        storedRows.add(addedRows, addedBytes);
+        recordStats.add(addedRecords, addedBytes);
         long keys = keyCount;
         keyCount = keys + addedKeys;
         revision = newRevision;
     }
 
     /** The refusal that a read at that revision gets now: {@link EtcdError#COMPACTED}, {@link EtcdError#FUTURE_REVISION} or null. */
-    public @Nullable EtcdError refusalAt(long atRevision) {
-        return refusalAt(atRevision, revision);
+    public @Nullable EtcdError checkRevision(long atRevision) {
+        return checkRevision(atRevision, revision);
     }
 
     @Nullable
-    EtcdError refusalAt(long atRevision, long current) {
+    EtcdError checkRevision(long atRevision, long current) {
         if (atRevision > current) return EtcdError.FUTURE_REVISION;
         return atRevision > 0 && atRevision < compactedRevision ? EtcdError.COMPACTED : null;
     }
 
-    static IllegalStateException missingRow(long revision) {
+    static IllegalStateException missingRecord(long revision) {
         return new IllegalStateException("the index names a row that is not stored, read at revision " + revision);
     }
 
@@ -304,13 +305,13 @@ public final class MvccStore {
     }
 
     /**
-     * @param refusal {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, else null
+     * @param error {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, else null
      * @param revisions those with at least one matching event
      * @param nextRevision where to go on; {@code to + 1} when all was read, but at most {@code revision() + 1}
      * @param nextIsLarge the page ends because {@code nextRevision} is too large for any page
      */
     public record HistoryPage(
-            @Nullable EtcdError refusal, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
+            @Nullable EtcdError error, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
         static HistoryPage compacted(long from) {
             return new HistoryPage(EtcdError.COMPACTED, List.of(), from, false);
         }
@@ -324,7 +325,7 @@ public final class MvccStore {
      */
     public RevisionReader readRevision(long atRevision, KeyRange range, boolean prevKv) {
         boolean withPrevious = prevKv && atRevision > compactedRevision;
-        var source = new RevisionReader.Source(backend, index, rows, openReads, this::compactedRevision);
+        var source = new RevisionReader.Source(backend, index, keyValueReader, openReads, this::compactedRevision);
         return new RevisionReader(source, atRevision, range, withPrevious);
     }
 
@@ -332,7 +333,7 @@ public final class MvccStore {
     public int sizeAt(ByteString key, long atRevision) {
         var history = index.get(key.toByteArray());
         int at = history == null ? -1 : history.find(atRevision);
-        return history == null || at < 0 ? 0 : history.rowBytes(at);
+        return history == null || at < 0 ? 0 : history.recordBytes(at);
     }
 
     /** Accepts a compaction: reads below are refused from now on. Writer thread. Null if accepted (spec C-1). */
@@ -356,7 +357,7 @@ public final class MvccStore {
                 backend,
                 compactions,
                 openReads,
-                storedRows,
+                recordStats,
                 environment.failpoints());
     }
 
@@ -365,15 +366,15 @@ public final class MvccStore {
      * yet: ask again after each flush and after each finished run. Steps block; one thread at a time.
      */
     public @Nullable CompactionRun compactionRun() {
-        return compactions.due();
+        return compactions.nextRunnable();
     }
 
     /** Removes old rows in batches; each step is durable on its own, the last marks it finished (spec C-4, D11). */
     public interface CompactionRun {
         long revision();
 
-        /** Looks at up to {@code maxRows} rows and removes what is not kept; false when finished and marked. */
-        boolean step(int maxRows);
+        /** Looks at up to {@code maxRecords} rows and removes what is not kept; false when finished and marked. */
+        boolean step(int maxRecords);
     }
 
     /**
@@ -390,10 +391,10 @@ public final class MvccStore {
         while (true) {
             long current = revision;
             long compacted = compactedRevision;
-            var refusal = refusalAt(atRevision, current);
-            if (refusal != null) return new HashResult(refusal, 0, compacted, atRevision, current);
+            var error = checkRevision(atRevision, current);
+            if (error != null) return new HashResult(error, 0, compacted, atRevision, current);
             long at = atRevision == 0 ? current : atRevision;
-            var run = hashRun(at, compacted);
+            var run = incrementalHash(at, compacted);
             run.step(Long.MAX_VALUE);
             var hash = run.value();
             if (hash.isPresent()) return new HashResult(null, hash.getAsInt(), compacted, at, current);
@@ -406,7 +407,7 @@ public final class MvccStore {
      *
      * @param atRevision not above {@link #revision}
      */
-    public IncrementalHash hashRun(long atRevision, long compacted) {
+    public IncrementalHash incrementalHash(long atRevision, long compacted) {
         return new IncrementalHash(backend, index, atRevision, compacted, this::compactedRevision);
     }
 
@@ -426,37 +427,37 @@ public final class MvccStore {
      * @param pause called after each slice with the nanoseconds that it took, to let others have disk and processor
      */
     public void defragment(LongConsumer pause) {
-        synchronized (defragmenting) {
-            reclaimedBytes = storedRows.removedBytes();
-            reclaimSlices(pause);
+        synchronized (defragmentLock) {
+            reclaimedBytes = recordStats.removedBytes();
+            reclaimInChunks(pause);
         }
     }
 
     /** Whether compactions have removed enough since the last {@link #defragment}: 16 MiB, and a quarter of the rows that are left. */
     public boolean isFragmented() {
-        return storedRows.removedBytes() - reclaimedBytes >= Math.max(WORTH_RECLAIMING_BYTES, sizeInUseBytes() / 4);
+        return recordStats.removedBytes() - reclaimedBytes >= Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
     }
 
-    private void reclaimSlices(LongConsumer pause) {
+    private void reclaimInChunks(LongConsumer pause) {
         long end = revision + 1;
-        long step = Math.max(1, end / Math.max(1, sizeBytes() / SLICE_BYTES));
+        long step = Math.max(1, end / Math.max(1, sizeBytes() / RECLAIM_CHUNK_BYTES));
         for (long from = 0; from < end; from += step) {
-            long begun = environment.clock().nanoTime();
+            long startNanos = environment.clock().nanoTime();
             backend.reclaim(Bucket.KEY, RevisionKeys.start(from), RevisionKeys.start(from + step));
-            pause.accept(environment.clock().nanoTime() - begun);
+            pause.accept(environment.clock().nanoTime() - startNanos);
         }
         for (var bucket : EnumSet.complementOf(EnumSet.of(Bucket.KEY))) {
-            long begun = environment.clock().nanoTime();
-            backend.reclaim(bucket, new byte[0], BEHIND_ALL_KEYS);
-            pause.accept(environment.clock().nanoTime() - begun);
+            long startNanos = environment.clock().nanoTime();
+            backend.reclaim(bucket, new byte[0], AFTER_ALL_KEYS);
+            pause.accept(environment.clock().nanoTime() - startNanos);
         }
     }
 
-    /** Answer of HashKV; {@code refusal} null if fine. */
+    /** Answer of HashKV; {@code error} null if fine. */
     public record HashResult(
-            @Nullable EtcdError refusal, int hash, long compactRevision, long hashRevision, long storeRevision) {
+            @Nullable EtcdError error, int hash, long compactRevision, long hashRevision, long storeRevision) {
         HashResult at(long newStoreRevision) {
-            return new HashResult(refusal, hash, compactRevision, hashRevision, newStoreRevision);
+            return new HashResult(error, hash, compactRevision, hashRevision, newStoreRevision);
         }
     }
 }

@@ -7,29 +7,29 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The revisions at which long reads are under way. A compaction leaves the rows below it alone until these reads have ended, but
- * no longer than {@link #PATIENCE_NANOS}: then it overtakes them. Thread-safe.
+ * no longer than {@link #MAX_WAIT_NANOS}: then it overtakes them. Thread-safe.
  */
 final class OpenReads {
     /** A client that takes its answer more slowly than this must ask again. */
-    static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** A read that was not continued for this long counts as abandoned: compactions no longer wait for it. */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** One read. */
     static final class OpenRead {
         private final long revision;
-        private volatile boolean overtaken;
-        private volatile long usedNanos;
+        private volatile boolean invalidated;
+        private volatile long lastUsedNanos;
 
         private OpenRead(long revision, long now) {
             this.revision = revision;
-            this.usedNanos = now;
+            this.lastUsedNanos = now;
         }
 
         /** True if rows it needs may be gone. */
-        boolean isOvertaken() {
-            return overtaken;
+        boolean isInvalidated() {
+            return invalidated;
         }
     }
 
@@ -41,29 +41,29 @@ final class OpenReads {
     }
 
     /** To be called before the reader looks whether the revision is compacted. */
-    OpenRead begin(long revision) {
+    OpenRead register(long revision) {
         var read = new OpenRead(revision, clock.nanoTime());
         reads.add(read);
         return read;
     }
 
-    void use(OpenRead read) {
-        read.usedNanos = clock.nanoTime();
+    void touch(OpenRead read) {
+        read.lastUsedNanos = clock.nanoTime();
     }
 
-    void end(OpenRead read) {
+    void unregister(OpenRead read) {
         reads.remove(read);
     }
 
     /** Whether a compaction, accepted so long ago, may remove rows now. */
-    boolean letPass(long compactedRevision, long acceptedNanos) {
+    boolean tryStartCompaction(long compactedRevision, long acceptedNanos) {
         long now = clock.nanoTime();
-        boolean waited = now - acceptedNanos > PATIENCE_NANOS;
+        boolean waited = now - acceptedNanos > MAX_WAIT_NANOS;
         for (var open = reads.iterator(); open.hasNext(); ) {
             var read = open.next();
             if (read.revision >= compactedRevision) continue;
-            if (!waited && now - read.usedNanos <= IDLE_NANOS) return false;
-            read.overtaken = true;
+            if (!waited && now - read.lastUsedNanos <= IDLE_TIMEOUT_NANOS) return false;
+            read.invalidated = true;
             open.remove();
         }
         return true;

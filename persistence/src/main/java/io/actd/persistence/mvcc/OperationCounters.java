@@ -35,7 +35,7 @@ public final class OperationCounters {
     }
 
     /** Goes on with the counts of the store that this one replaces. */
-    public void goOnFrom(OperationCounters before) {
+    public void addAll(OperationCounters before) {
         ranges.add(before.ranges());
         puts.add(before.puts());
         deletes.add(before.deletes());
@@ -44,15 +44,15 @@ public final class OperationCounters {
     }
 
     /** Counts a read that consists of so many ranges. */
-    public void read(int rangesRead) {
-        wrote(rangesRead, 0, 0, 0);
+    public void recordRead(int rangesRead) {
+        recordTxn(rangesRead, 0, 0, 0);
     }
 
-    void range() {
+    void recordRange() {
         ranges.increment();
     }
 
-    void wrote(int rangesRead, int putsDone, int deletesDone, long bytesPut) {
+    void recordTxn(int rangesRead, int putsDone, int deletesDone, long bytesPut) {
         if (rangesRead > 0) ranges.add(rangesRead);
         if (putsDone > 0) puts.add(putsDone);
         if (deletesDone > 0) deletes.add(deletesDone);

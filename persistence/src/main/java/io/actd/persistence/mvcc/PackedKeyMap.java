@@ -1,7 +1,7 @@
 package io.actd.persistence.mvcc;
 
-import static io.actd.persistence.mvcc.KeyHistory.number;
-import static io.actd.persistence.mvcc.KeyHistory.putNumber;
+import static io.actd.persistence.mvcc.KeyHistory.putVarint;
+import static io.actd.persistence.mvcc.KeyHistory.readVarint;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ public final class PackedKeyMap {
      *   entry = sharedBytes:varint suffixBytes:varint suffix (value ^ baseValue):varint
      */
     private static final int MAX_BLOCK_BYTES = 512;
-    private static final int MAX_NUMBERS_BYTES = 20;
+    private static final int MAX_VARINTS_BYTES = 20;
 
     /** The tree's entry, and the headers and padding of two arrays. */
     private static final int BLOCK_OVERHEAD_BYTES = 80;
@@ -132,10 +132,10 @@ public final class PackedKeyMap {
 
     private static byte[] encode(byte[] base, byte[] key, long value) {
         int shared = sharedBytes(base, key);
-        var out = ByteBuffer.allocate(MAX_NUMBERS_BYTES + key.length - shared);
-        putNumber(out, shared);
-        putNumber(out, key.length - shared);
-        putNumber(out.put(key, shared, key.length - shared), value);
+        var out = ByteBuffer.allocate(MAX_VARINTS_BYTES + key.length - shared);
+        putVarint(out, shared);
+        putVarint(out, key.length - shared);
+        putVarint(out.put(key, shared, key.length - shared), value);
         return Arrays.copyOf(out.array(), out.position());
     }
 
@@ -177,23 +177,23 @@ public final class PackedKeyMap {
         boolean next() {
             start = end;
             if (end == block.length) return false;
-            shared = (int) number();
-            int suffixBytes = (int) number();
+            shared = (int) readVarint();
+            int suffixBytes = (int) readVarint();
             suffixStart = end;
             suffixEnd = suffixStart + suffixBytes;
             end = suffixEnd;
-            value = number() ^ baseValue;
+            value = readVarint() ^ baseValue;
             return true;
         }
 
-        private long number() {
+        private long readVarint() {
             byte next = block[end++];
-            long number = next & 0x7f;
+            long readVarint = next & 0x7f;
             for (int shift = 7; next < 0; shift += 7) {
                 next = block[end++];
-                number |= (next & 0x7fL) << shift;
+                readVarint |= (next & 0x7fL) << shift;
             }
-            return number;
+            return readVarint;
         }
 
         /** Moves to the first entry that is not less than {@code key}; true if it is that key. */

@@ -18,9 +18,9 @@ public final class PagedRange {
      *
      * @param keyValues how many there are
      * @param fieldBytes their length as a repeated protobuf field with a tag of one byte
-     * @param maxRowBytes the length of the largest one
+     * @param maxRecordBytes the length of the largest one
      */
-    public record Size(long keyValues, long fieldBytes, int maxRowBytes) {}
+    public record Size(long keyValues, long fieldBytes, int maxRecordBytes) {}
 
     private final ReadTxn txn;
     private final KeyRange range;
@@ -47,32 +47,32 @@ public final class PagedRange {
     public Size size(long limit) {
         long found = 0;
         long bytes = 0;
-        int maxRowBytes = 0;
+        int maxRecordBytes = 0;
         for (var keys = cursor(txn.index().slice(range)); found < limit && keys.next(); ) {
             var history = keys.history();
             int at = revision.liveIn(history);
             if (at < 0) continue;
-            int rowBytes = history.rowBytes(at);
+            int recordBytes = history.recordBytes(at);
             found++;
-            bytes += 1L + CodedOutputStream.computeUInt32SizeNoTag(rowBytes) + rowBytes;
-            maxRowBytes = Math.max(maxRowBytes, rowBytes);
+            bytes += 1L + CodedOutputStream.computeUInt32SizeNoTag(recordBytes) + recordBytes;
+            maxRecordBytes = Math.max(maxRecordBytes, recordBytes);
         }
         txn.validate();
-        return new Size(found, bytes, maxRowBytes);
+        return new Size(found, bytes, maxRecordBytes);
     }
 
-    /** As {@link #nextRows} without a limit on their number, decoded. */
+    /** As {@link #nextEncoded} without a limit on their number, decoded. */
     public List<KeyValue> next(long maxBytes) {
-        return nextRows(Long.MAX_VALUE, maxBytes).stream()
+        return nextEncoded(Long.MAX_VALUE, maxBytes).stream()
                 .map(KeyValueDecoder::parse)
                 .toList();
     }
 
     /**
-     * Returns the next key-values, each as an encoded {@link KeyValue}. The page ends with the one that reaches {@code maxRows} or
+     * Returns the next key-values, each as an encoded {@link KeyValue}. The page ends with the one that reaches {@code maxRecords} or
      * {@code maxBytes}. It is empty at the end of the range. Blocking I/O.
      */
-    public List<byte[]> nextRows(long maxRows, long maxBytes) {
+    public List<byte[]> nextEncoded(long maxRecords, long maxBytes) {
         if (finished) return List.of();
         var page = new RangeSelection();
         long bytes = 0;
@@ -85,17 +85,17 @@ public final class PagedRange {
             int at = revision.liveIn(history);
             if (at < 0) continue;
             page.add(history.main(at), history.sub(at));
-            bytes += history.rowBytes(at);
-            if (page.size() >= maxRows || bytes >= maxBytes) {
+            bytes += history.recordBytes(at);
+            if (page.size() >= maxRecords || bytes >= maxBytes) {
                 lastKey = ByteString.copyFrom(keys.key());
                 finished = lastKey.equals(range.key()) && (descending || range.isSingle());
                 break;
             }
         }
-        var rows = page.size() == 0 ? new byte[0][] : txn.rows().getRows(page);
+        var records = page.size() == 0 ? new byte[0][] : txn.keyValueReader().getEncoded(page);
         txn.validate();
-        if (rows == null) throw MvccStore.missingRow(revision.main());
-        return Arrays.asList(rows);
+        if (records == null) throw MvccStore.missingRecord(revision.main());
+        return Arrays.asList(records);
     }
 
     private KeySlice.Cursor cursor(KeySlice slice) {

@@ -27,7 +27,7 @@ final class PhysicalCompaction implements CompactionRun {
     private final CompactionQueue compactions;
     private final OpenReads openReads;
     private final long acceptedNanos;
-    private final RecordStats storedRows;
+    private final RecordStats recordStats;
     private final Failpoints failpoints;
     private byte[] position = RevisionKeys.start(0);
     private @Nullable KvHash hash;
@@ -42,7 +42,7 @@ final class PhysicalCompaction implements CompactionRun {
             BufferedBackend backend,
             CompactionQueue compactions,
             OpenReads openReads,
-            RecordStats storedRows,
+            RecordStats recordStats,
             Failpoints failpoints) {
         this.revision = revision;
         this.previousCompact = previousCompact;
@@ -52,7 +52,7 @@ final class PhysicalCompaction implements CompactionRun {
         this.compactions = compactions;
         this.openReads = openReads;
         this.acceptedNanos = openReads.nanoTime();
-        this.storedRows = storedRows;
+        this.recordStats = recordStats;
         this.failpoints = failpoints;
     }
 
@@ -62,46 +62,46 @@ final class PhysicalCompaction implements CompactionRun {
     }
 
     @Override
-    public boolean step(int maxRows) {
+    public boolean step(int maxRecords) {
         if (finished) return false;
         // Reads that begin now can not be below it.
-        if (hash == null && !openReads.letPass(revision, acceptedNanos)) return true;
+        if (hash == null && !openReads.tryStartCompaction(revision, acceptedNanos)) return true;
         if (hash == null) hash = new KvHash(previousCompact, !index.anyLiveAt(revision));
         var removed = new WriteBatch();
         long removedBytes = 0;
         long readBytes = 0;
         boolean atEnd = true;
-        try (var view = backend.flushed();
-                var rows = view.scan(Bucket.KEY, position, RevisionKeys.start(revision + 1))) {
-            for (int seen = 0; rows.next(); seen++) {
-                if (seen == maxRows || readBytes >= MAX_STEP_BYTES) {
-                    position = rows.key();
+        try (var view = backend.flushedView();
+                var records = view.scan(Bucket.KEY, position, RevisionKeys.start(revision + 1))) {
+            for (int seen = 0; records.next(); seen++) {
+                if (seen == maxRecords || readBytes >= MAX_STEP_BYTES) {
+                    position = records.key();
                     atEnd = false;
                     break;
                 }
-                var row = rows.value();
-                readBytes += row.length;
-                if (stays(rows.key(), row, hash)) continue;
-                removed.delete(Bucket.KEY, rows.key());
-                removedBytes += rows.key().length + row.length;
+                var record = records.value();
+                readBytes += record.length;
+                if (isRetained(records.key(), record, hash)) continue;
+                removed.delete(Bucket.KEY, records.key());
+                removedBytes += records.key().length + record.length;
             }
         }
         if (!removed.isEmpty()) {
             backend.writeThrough(removed);
-            storedRows.remove(removed.rows().size(), removedBytes);
+            recordStats.remove(removed.mutations().size(), removedBytes);
             failpoints.hit("compaction-after-batch");
         }
         if (atEnd) finish(hash.value());
         return !atEnd;
     }
 
-    private boolean stays(byte[] rowKey, byte[] row, KvHash hash) {
-        long main = RevisionKeys.main(rowKey);
-        var key = KeyValueDecoder.key(row);
+    private boolean isRetained(byte[] recordKey, byte[] record, KvHash hash) {
+        long main = RevisionKeys.main(recordKey);
+        var key = KeyValueDecoder.key(record);
         var history = index.get(key);
-        boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(rowKey));
-        boolean tombstone = RevisionKeys.isTombstone(rowKey);
-        hash.add(rowKey, row, newest && !tombstone);
+        boolean newest = history != null && history.isNewestAt(revision, main, RevisionKeys.sub(recordKey));
+        boolean tombstone = RevisionKeys.isTombstone(recordKey);
+        hash.add(recordKey, record, newest && !tombstone);
         if (newest && !tombstone) return true;
         index.compact(key, revision);
         // A watch that starts at the compacted revision must see its deletions.
@@ -110,11 +110,11 @@ final class PhysicalCompaction implements CompactionRun {
 
     private void finish(int hashValue) {
         failpoints.hit("compaction-before-finish");
-        var mark = new WriteBatch();
-        mark.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
-        backend.writeThrough(mark);
+        var marker = new WriteBatch();
+        marker.put(Bucket.META, CompactionQueue.FINISHED, RevisionKeys.start(revision));
+        backend.writeThrough(marker);
         finished = true;
-        compactions.finished(
+        compactions.onFinished(
                 this, resumed ? null : new HashResult(null, hashValue, previousCompact, revision, revision));
     }
 }

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads pairs at one revision: the index says where they are, the rows say what they are. Any thread. */
 final class RangeReader {
-    private static final int LEAST_PAGE_KEYS = 100;
+    private static final int MIN_PAGE_KEYS = 100;
 
     private final KeyIndex index;
-    private final KeyValueReader rows;
+    private final KeyValueReader keyValueReader;
 
-    RangeReader(KeyIndex index, KeyValueReader rows) {
+    RangeReader(KeyIndex index, KeyValueReader keyValueReader) {
         this.index = index;
-        this.rows = rows;
+        this.keyValueReader = keyValueReader;
     }
 
     /**
@@ -36,22 +36,22 @@ final class RangeReader {
             return new RangeResult(null, storeRevision, 0, List.of());
         }
         if (limit < 0) return new RangeResult(null, storeRevision, 1, List.of());
-        var kv = rows.get(history.main(at), history.sub(at));
+        var kv = keyValueReader.get(history.main(at), history.sub(at));
         return kv == null ? null : new RangeResult(null, storeRevision, 1, List.of(kv));
     }
 
     private @Nullable RangeResult readMany(KeyRange range, long revision, long limit, long storeRevision) {
         var slice = index.slice(range);
-        var wanted = new RangeSelection();
-        long most = limit == 0 ? Integer.MAX_VALUE : limit;
-        for (var keys = slice.ascending(); wanted.size() < most && keys.next(); ) {
+        var selection = new RangeSelection();
+        long max = limit == 0 ? Integer.MAX_VALUE : limit;
+        for (var keys = slice.ascending(); selection.size() < max && keys.next(); ) {
             var history = keys.history();
             int at = history.find(revision);
-            if (at >= 0 && !history.isTombstone(at)) wanted.add(history.main(at), history.sub(at));
+            if (at >= 0 && !history.isTombstone(at)) selection.add(history.main(at), history.sub(at));
         }
-        long count = wanted.size() < most ? wanted.size() : slice.count(revision);
-        boolean pageOfAList = wanted.size() >= LEAST_PAGE_KEYS && count > wanted.size();
-        var kvs = wanted.size() == 0 ? List.<KeyValue>of() : rows.getAll(wanted, pageOfAList);
+        long count = selection.size() < max ? selection.size() : slice.count(revision);
+        boolean paginated = selection.size() >= MIN_PAGE_KEYS && count > selection.size();
+        var kvs = selection.size() == 0 ? List.<KeyValue>of() : keyValueReader.getAll(selection, paginated);
         return kvs == null ? null : new RangeResult(null, storeRevision, count, kvs);
     }
 }

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pairs of a range at one revision.
  *
- * @param refusal {@link EtcdError#COMPACTED} or {@link EtcdError#FUTURE_REVISION}, else null
+ * @param error {@link EtcdError#COMPACTED} or {@link EtcdError#FUTURE_REVISION}, else null
  * @param storeRevision store revision when the read was done (spec H-2)
  * @param count keys in the range at that revision, whatever the limit (spec RG-7)
  * @param kvs at most limit pairs, ascending by key
  */
-public record RangeResult(@Nullable EtcdError refusal, long storeRevision, long count, List<KeyValue> kvs) {}
+public record RangeResult(@Nullable EtcdError error, long storeRevision, long count, List<KeyValue> kvs) {}

@@ -10,16 +10,16 @@ import io.actd.persistence.mvcc.OpenReads.OpenRead;
  */
 public final class ReadTxn implements AutoCloseable {
     private final KeyIndex index;
-    private final KeyValueReader rows;
+    private final KeyValueReader keyValueReader;
     private final OpenReads reads;
     private final OpenRead read;
     private final long oldestRevision;
 
-    ReadTxn(KeyIndex index, KeyValueReader rows, OpenReads reads, long oldestRevision) {
+    ReadTxn(KeyIndex index, KeyValueReader keyValueReader, OpenReads reads, long oldestRevision) {
         this.index = index;
-        this.rows = rows;
+        this.keyValueReader = keyValueReader;
         this.reads = reads;
-        this.read = reads.begin(oldestRevision);
+        this.read = reads.register(oldestRevision);
         this.oldestRevision = oldestRevision;
     }
 
@@ -37,18 +37,18 @@ public final class ReadTxn implements AutoCloseable {
         return index;
     }
 
-    KeyValueReader rows() {
-        return rows;
+    KeyValueReader keyValueReader() {
+        return keyValueReader;
     }
 
     /** Called after each read: throws {@link ReadCompactedException} if a compaction may have removed a part of its result. */
     void validate() {
-        reads.use(read);
-        if (read.isOvertaken()) throw new ReadCompactedException(oldestRevision);
+        reads.touch(read);
+        if (read.isInvalidated()) throw new ReadCompactedException(oldestRevision);
     }
 
     @Override
     public void close() {
-        reads.end(read);
+        reads.unregister(read);
     }
 }

@@ -7,22 +7,22 @@ final class RecordStats {
     private volatile long removed;
     private volatile long removedBytes;
 
-    RecordStats(long rows, long bytes) {
-        this.added = rows;
+    RecordStats(long records, long bytes) {
+        this.added = records;
         this.addedBytes = bytes;
     }
 
-    void add(long rows, long bytes) {
+    void add(long records, long bytes) {
         long before = added;
         long bytesBefore = addedBytes;
-        added = before + rows;
+        added = before + records;
         addedBytes = bytesBefore + bytes;
     }
 
-    void remove(long rows, long bytes) {
+    void remove(long records, long bytes) {
         long before = removed;
         long bytesBefore = removedBytes;
-        removed = before + rows;
+        removed = before + records;
         removedBytes = bytesBefore + bytes;
     }
 

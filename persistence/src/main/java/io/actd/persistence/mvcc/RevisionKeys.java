@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  */
 final class RevisionKeys {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final int SUB_AT = 9;
+    private static final int SUB_OFFSET = 9;
     private static final int PUT_LENGTH = 17;
 
     private RevisionKeys() {}
@@ -32,8 +32,8 @@ final class RevisionKeys {
 
     private static byte[] fill(byte[] key, long main, int sub) {
         LONG.set(key, 0, main);
-        key[SUB_AT - 1] = '_';
-        LONG.set(key, SUB_AT, (long) sub);
+        key[SUB_OFFSET - 1] = '_';
+        LONG.set(key, SUB_OFFSET, (long) sub);
         return key;
     }
 
@@ -42,7 +42,7 @@ final class RevisionKeys {
     }
 
     static int sub(byte[] key) {
-        return Math.toIntExact((long) LONG.get(key, SUB_AT));
+        return Math.toIntExact((long) LONG.get(key, SUB_OFFSET));
     }
 
     static boolean isTombstone(byte[] key) {

@@ -22,7 +22,7 @@ public final class RevisionReader implements AutoCloseable {
     public static final int END = Integer.MAX_VALUE;
 
     /** A page also ends after this many rows, whether they are in the range or not. */
-    private static final int PAGE_ROWS = 4096;
+    private static final int MAX_PAGE_RECORDS = 4096;
 
     /**
      * One event.
@@ -41,7 +41,7 @@ public final class RevisionReader implements AutoCloseable {
     record Source(
             BufferedBackend backend,
             KeyIndex index,
-            KeyValueReader rows,
+            KeyValueReader keyValueReader,
             OpenReads openReads,
             LongSupplier compactedRevision) {}
 
@@ -54,7 +54,7 @@ public final class RevisionReader implements AutoCloseable {
     private final boolean withPrevious;
     private final long oldestRevision;
     private final OpenRead read;
-    private final boolean openedInTime;
+    private final boolean openedBeforeCompaction;
     private volatile @Nullable Span span;
     private volatile boolean closed;
 
@@ -64,15 +64,15 @@ public final class RevisionReader implements AutoCloseable {
         this.range = range;
         this.withPrevious = withPrevious;
         this.oldestRevision = withPrevious ? revision - 1 : revision;
-        this.read = source.openReads().begin(oldestRevision);
-        this.openedInTime = !isCompacted();
+        this.read = source.openReads().register(oldestRevision);
+        this.openedBeforeCompaction = !isCompacted();
     }
 
     /** The changes from a sub revision on: as many as fit into {@code maxBytes}, or a single larger one. Reads no previous value. */
     public Page read(int fromSub, long maxBytes) {
-        source.openReads().use(read);
+        source.openReads().touch(read);
         var page = scan(fromSub, maxBytes);
-        requireIntact();
+        validate();
         return page;
     }
 
@@ -82,14 +82,14 @@ public final class RevisionReader implements AutoCloseable {
         var changes = new ArrayList<Change>();
         if (first > subs.last()) return new Page(changes, END);
         long bytes = 0;
-        try (var rows = source.backend()
+        try (var records = source.backend()
                 .scan(Bucket.KEY, RevisionKeys.put(revision, first), RevisionKeys.put(revision, subs.last() + 1))) {
-            for (int seen = 0; rows.next(); seen++) {
-                int sub = RevisionKeys.sub(rows.key());
-                if (seen == PAGE_ROWS) return new Page(changes, sub);
-                var kv = KeyValueDecoder.parse(rows.value());
+            for (int seen = 0; records.next(); seen++) {
+                int sub = RevisionKeys.sub(records.key());
+                if (seen == MAX_PAGE_RECORDS) return new Page(changes, sub);
+                var kv = KeyValueDecoder.parse(records.value());
                 if (kv.getKey().isEmpty() || !range.contains(kv.getKey())) continue;
-                var event = KeyValueDecoder.event(rows.key(), kv);
+                var event = KeyValueDecoder.event(records.key(), kv);
                 int size = event.getSerializedSize() + previousFieldBytes(event);
                 bytes += size;
                 if (bytes > maxBytes && !changes.isEmpty()) return new Page(changes, sub);
@@ -101,18 +101,18 @@ public final class RevisionReader implements AutoCloseable {
 
     /** For a revision with many rows the index tells where those of the range are. Most watches have none of them. */
     private Span span() {
-        var known = span;
-        if (known == null) {
-            known = range.isSingle() || hasManyRows() ? spanInIndex() : new Span(0, END - 1);
-            span = known;
+        var existing = span;
+        if (existing == null) {
+            existing = range.isSingle() || hasManyRecords() ? spanInIndex() : new Span(0, END - 1);
+            span = existing;
         }
-        return known;
+        return existing;
     }
 
-    private boolean hasManyRows() {
-        try (var rows = source.backend()
-                .scan(Bucket.KEY, RevisionKeys.put(revision, PAGE_ROWS), RevisionKeys.start(revision + 1))) {
-            return rows.next();
+    private boolean hasManyRecords() {
+        try (var records = source.backend()
+                .scan(Bucket.KEY, RevisionKeys.put(revision, MAX_PAGE_RECORDS), RevisionKeys.start(revision + 1))) {
+            return records.next();
         }
     }
 
@@ -137,10 +137,10 @@ public final class RevisionReader implements AutoCloseable {
             var previous = previous(change.event());
             if (previous != null) selection.add(previous.main(), previous.sub());
         }
-        var pairs = source.rows().getAll(selection, true);
-        requireIntact();
-        if (pairs == null) throw MvccStore.missingRow(oldestRevision);
-        var previous = pairs.iterator();
+        var keyValues = source.keyValueReader().getAll(selection, true);
+        validate();
+        if (keyValues == null) throw MvccStore.missingRecord(oldestRevision);
+        var previous = keyValues.iterator();
         var events = new ArrayList<Event>(changes.size());
         for (var change : changes) {
             var event = change.event();
@@ -153,34 +153,34 @@ public final class RevisionReader implements AutoCloseable {
         return events;
     }
 
-    private record Row(long main, int sub, int bytes) {}
+    private record RecordRef(long main, int sub, int bytes) {}
 
     private int previousFieldBytes(Event event) {
-        var row = previous(event);
-        if (row == null) return 0;
-        return CodedOutputStream.computeUInt32Size(Event.PREV_KV_FIELD_NUMBER, row.bytes()) + row.bytes();
+        var record = previous(event);
+        if (record == null) return 0;
+        return CodedOutputStream.computeUInt32Size(Event.PREV_KV_FIELD_NUMBER, record.bytes()) + record.bytes();
     }
 
-    private @Nullable Row previous(Event event) {
+    private @Nullable RecordRef previous(Event event) {
         if (!withPrevious || event.getKv().getCreateRevision() == revision) return null;
         var history = source.index().get(event.getKv().getKey().toByteArray());
         int at = history == null ? -1 : history.find(revision - 1);
         if (history == null || at < 0 || history.isTombstone(at)) return null;
-        return new Row(history.main(at), history.sub(at), history.rowBytes(at));
+        return new RecordRef(history.main(at), history.sub(at), history.recordBytes(at));
     }
 
     private boolean isCompacted() {
         return source.compactedRevision().getAsLong() > oldestRevision;
     }
 
-    private void requireIntact() {
-        boolean compactionWaits = openedInTime && !closed && !read.isOvertaken();
+    private void validate() {
+        boolean compactionWaits = openedBeforeCompaction && !closed && !read.isInvalidated();
         if (!compactionWaits && isCompacted()) throw new ReadCompactedException(revision);
     }
 
     @Override
     public void close() {
         closed = true;
-        source.openReads().end(read);
+        source.openReads().unregister(read);
     }
 }

@@ -9,29 +9,34 @@ final class StoreLoader {
     // Leases of live pairs that have one.
     private final PackedKeyMap leases = new PackedKeyMap();
     private long lastMain;
-    private long rows;
-    private long rowBytes;
+    private long records;
+    private long recordBytes;
 
     /** @param sortBytes memory for sorting the keys; once it is used up, loading goes on more slowly */
     StoreLoader(long sortBytes) {
         this.index = new IndexBuilder(sortBytes);
     }
 
-    void add(byte[] rowKey, byte[] row) {
-        lastMain = RevisionKeys.main(rowKey);
-        rows++;
-        rowBytes += rowKey.length + row.length;
-        var head = KeyValueDecoder.head(row);
+    void add(byte[] recordKey, byte[] record) {
+        lastMain = RevisionKeys.main(recordKey);
+        records++;
+        recordBytes += recordKey.length + record.length;
+        var metadata = KeyValueDecoder.metadata(record);
         // --bump-revision leaves a row without value, which is a revision but has no key.
-        if (head.key().length == 0) return;
-        int bytes = RevisionKeys.isTombstone(rowKey) ? 0 : row.length;
+        if (metadata.key().length == 0) return;
+        int bytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
         index.add(new IndexBuilder.Change(
-                head.key(), lastMain, RevisionKeys.sub(rowKey), bytes, head.createRevision(), head.version()));
-        if (head.lease() != 0 || leases.size() > 0) leases.put(head.key(), head.lease());
+                metadata.key(),
+                lastMain,
+                RevisionKeys.sub(recordKey),
+                bytes,
+                metadata.createRevision(),
+                metadata.version()));
+        if (metadata.lease() != 0 || leases.size() > 0) leases.put(metadata.key(), metadata.lease());
     }
 
-    void tell(MvccStore.LeasedPairs pairs) {
-        leases.drain((key, lease) -> pairs.pair(ByteString.copyFrom(key), lease));
+    void drainLeases(MvccStore.LeaseAttachmentListener listener) {
+        leases.drain((key, lease) -> listener.onAttached(ByteString.copyFrom(key), lease));
     }
 
     /** Once, after the last row. */
@@ -43,16 +48,16 @@ final class StoreLoader {
         return lastMain;
     }
 
-    long rows() {
-        return rows;
+    long records() {
+        return records;
     }
 
-    long rowBytes() {
-        return rowBytes;
+    long recordBytes() {
+        return recordBytes;
     }
 
     /** The revision a row of bucket {@code meta} marks, -1 if there is none (spec FM-68). */
-    static long marked(byte @Nullable [] row) {
-        return row == null ? -1 : RevisionKeys.main(row);
+    static long decodeRevision(byte @Nullable [] record) {
+        return record == null ? -1 : RevisionKeys.main(record);
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The write under way. Its changes go to the index and the buffer at once, at a main revision above the published one,
- * where no reader looks before {@link #end}.
+ * where no reader looks before {@link #commit}.
  */
 final class StoreWriteTxn implements WriteTxn {
     /** Heap that a buffered row or an event takes besides its key and value. */
@@ -37,7 +37,7 @@ final class StoreWriteTxn implements WriteTxn {
     private long addedKeys;
     private long addedBytes;
     private long bufferedBytes;
-    private boolean ended;
+    private boolean committed;
 
     StoreWriteTxn(MvccStore store, KeyIndex index, RangeReader reader, BufferedBackend backend) {
         this.store = store;
@@ -54,26 +54,26 @@ final class StoreWriteTxn implements WriteTxn {
     }
 
     @Override
-    public boolean changed() {
+    public boolean hasChanges() {
         return nextSub > 0;
     }
 
     // Where this write reads: its own changes are the only ones at `main`.
     private long ownRevision() {
-        return changed() ? main : beginRevision;
+        return hasChanges() ? main : beginRevision;
     }
 
     @Override
     public @Nullable KeyValue get(ByteString key) {
         ranges++;
         var result = reader.read(KeyRange.of(key, ByteString.EMPTY), main, 0, main);
-        if (result == null) throw MvccStore.missingRow(main);
+        if (result == null) throw MvccStore.missingRecord(main);
         return result.kvs().isEmpty() ? null : result.kvs().getFirst();
     }
 
     @Override
     public ReadRevision position() {
-        return changed() ? new ReadRevision(main, nextSub) : ReadRevision.of(beginRevision);
+        return hasChanges() ? new ReadRevision(main, nextSub) : ReadRevision.of(beginRevision);
     }
 
     @Override
@@ -88,7 +88,7 @@ final class StoreWriteTxn implements WriteTxn {
         putBytes += (long) key.size() + value.size();
         var indexKey = key.toByteArray();
         int sub = nextSub++;
-        var history = index.put(indexKey, main, sub, KeyValueDecoder.otherBytes(key, value, main, lease));
+        var history = index.put(indexKey, main, sub, KeyValueDecoder.baseBytes(key, value, main, lease));
         if (history.version() == 1) addedKeys++;
         var kv = KeyValue.newBuilder()
                 .setKey(key)
@@ -102,14 +102,14 @@ final class StoreWriteTxn implements WriteTxn {
         return kv;
     }
 
-    private void add(byte[] rowKey, byte[] row, Event.EventType type, KeyValue kv) {
+    private void add(byte[] recordKey, byte[] record, Event.EventType type, KeyValue kv) {
         if (bufferedBytes > MAX_BUFFERED_BYTES) {
             backend.spill();
             bufferedBytes = 0;
         }
-        backend.put(Bucket.KEY, rowKey, row);
-        addedBytes += (long) rowKey.length + row.length;
-        bufferedBytes += row.length + CHANGE_OVERHEAD_BYTES;
+        backend.put(Bucket.KEY, recordKey, record);
+        addedBytes += (long) recordKey.length + record.length;
+        bufferedBytes += record.length + CHANGE_OVERHEAD_BYTES;
         if (addedBytes + nextSub * CHANGE_OVERHEAD_BYTES > MAX_EVENT_BYTES) events = List.of();
         else events.add(Event.newBuilder().setType(type).setKv(kv).build());
     }
@@ -142,15 +142,15 @@ final class StoreWriteTxn implements WriteTxn {
     }
 
     @Override
-    public long end() {
+    public long commit() {
         checkOpen();
-        ended = true;
-        store.operations().wrote(ranges, puts, deletes, putBytes);
+        committed = true;
+        store.operations().recordTxn(ranges, puts, deletes, putBytes);
         store.finish(ownRevision(), addedKeys, nextSub, addedBytes);
         return ownRevision();
     }
 
     private void checkOpen() {
-        if (ended) throw new IllegalStateException("the write has ended");
+        if (committed) throw new IllegalStateException("the write has ended");
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write: all its changes share one main revision (spec R-2). Invisible to readers until {@link #end}. Apart from the key index,
+ * One write: all its changes share one main revision (spec R-2). Invisible to readers until {@link #commit}. Apart from the key index,
  * its memory does not depend on how much it changes.
  */
 public interface WriteTxn {
@@ -16,7 +16,7 @@ public interface WriteTxn {
     long beginRevision();
 
     /** True once anything was changed (spec R-8). */
-    boolean changed();
+    boolean hasChanges();
 
     /** The present pair, own changes included; null if absent. */
     @Nullable
@@ -42,5 +42,5 @@ public interface WriteTxn {
     List<Event> events();
 
     /** Makes the changes readable; returns the store revision, which is one higher if anything changed. */
-    long end();
+    long commit();
 }

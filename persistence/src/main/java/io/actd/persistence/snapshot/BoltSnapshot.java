@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoltSnapshot implements AutoCloseable {
     /** As etcd cuts it (spec MT-13). */
-    static final int PART_BYTES = 32 << 10;
+    static final int CHUNK_BYTES = 32 << 10;
 
     private static final byte[] FIRST = {};
     private static final Bucket[] BUCKETS = Bucket.values();
-    private static final int LONGEST_ROW_KEY = 18;
+    private static final int MAX_REVISION_KEY_BYTES = 18;
 
     /**
      * A part of the file, or at last the checksum; never compared.
@@ -35,24 +35,24 @@ public final class BoltSnapshot implements AutoCloseable {
      * @param remainingBytes of the file behind this part
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Part(byte[] bytes, long remainingBytes) {}
+    public record Chunk(byte[] bytes, long remainingBytes) {}
 
     private final Backend.View view;
-    private final Parts parts = new Parts();
+    private final ChunkBuffer chunks = new ChunkBuffer();
     private final MessageDigest sha256 = sha256();
     private final BoltWriter writer;
     private final long sizeBytes;
     private long sentBytes;
     private int nextBucket;
-    private Backend.@Nullable Cursor rows;
+    private Backend.@Nullable Cursor records;
     private boolean written;
-    private boolean ended;
+    private boolean finished;
     private boolean closed;
 
     /** Bytes that are written and not yet taken. */
-    private static final class Parts extends OutputStream {
+    private static final class ChunkBuffer extends OutputStream {
         private final Deque<byte[]> full = new ArrayDeque<>();
-        private byte[] last = new byte[PART_BYTES];
+        private byte[] last = new byte[CHUNK_BYTES];
         private int lastBytes;
 
         @Override
@@ -63,70 +63,71 @@ public final class BoltSnapshot implements AutoCloseable {
         @Override
         public void write(byte[] bytes, int from, int length) {
             for (int at = from; at < from + length; ) {
-                int some = Math.min(PART_BYTES - lastBytes, from + length - at);
+                int some = Math.min(CHUNK_BYTES - lastBytes, from + length - at);
                 System.arraycopy(bytes, at, last, lastBytes, some);
                 lastBytes += some;
                 at += some;
-                if (lastBytes == PART_BYTES) flush();
+                if (lastBytes == CHUNK_BYTES) flush();
             }
         }
 
         @Override
         public void flush() {
             if (lastBytes == 0) return;
-            full.add(lastBytes == PART_BYTES ? last : Arrays.copyOf(last, lastBytes));
-            last = new byte[PART_BYTES];
+            full.add(lastBytes == CHUNK_BYTES ? last : Arrays.copyOf(last, lastBytes));
+            last = new byte[CHUNK_BYTES];
             lastBytes = 0;
         }
     }
 
-    private BoltSnapshot(MvccStore.Flushed store) throws IOException {
+    private BoltSnapshot(MvccStore.FlushedView store) throws IOException {
         this.view = store.view();
-        long pages = otherPages(view) + BoltWriter.mostPages(store.mostRows(), store.mostBytes(), LONGEST_ROW_KEY);
+        long pages =
+                otherPages(view) + BoltWriter.maxPages(store.maxRecords(), store.maxBytes(), MAX_REVISION_KEY_BYTES);
         this.sizeBytes = pages * BoltWriter.PAGE_BYTES;
-        this.writer = new BoltWriter(parts, pages);
+        this.writer = new BoltWriter(chunks, pages);
     }
 
     /** Begins an image of the rows flushed by now. */
     public static BoltSnapshot of(StateMachine state) {
-        return of(state.measured());
+        return of(state.flushedViewWithBounds());
     }
 
     /** Begins an image of a store that is not in use; the store is read twice. */
-    public static BoltSnapshot of(Backend engine) {
-        long rows = 0;
+    public static BoltSnapshot of(Backend backend) {
+        long records = 0;
         long bytes = 0;
-        try (var all = engine.scan(Bucket.KEY, FIRST, null)) {
-            for (; all.next(); rows++) bytes += all.key().length + all.value().length;
+        try (var all = backend.scan(Bucket.KEY, FIRST, null)) {
+            for (; all.next(); records++) bytes += all.key().length + all.value().length;
         }
-        return of(new MvccStore.Flushed(engine.view(), rows, bytes));
+        return of(new MvccStore.FlushedView(backend.view(), records, bytes));
     }
 
-    private static BoltSnapshot of(MvccStore.Flushed store) {
-        boolean begun = false;
+    private static BoltSnapshot of(MvccStore.FlushedView store) {
+        boolean started = false;
         try {
             var image = new BoltSnapshot(store);
-            begun = true;
+            started = true;
             return image;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            if (!begun) store.view().close();
+            if (!started) store.view().close();
         }
     }
 
     /** Pages for all buckets but that of the pairs: they are small enough to be read twice. */
     private static long otherPages(Backend.View view) throws IOException {
-        var rehearsal = BoltWriter.rehearsal();
+        var dryRun = BoltWriter.dryRun();
         for (var bucket : BUCKETS) {
             if (bucket == Bucket.KEY) continue;
-            rehearsal.bucket(bucket.bucketName());
-            try (var rows = view.scan(bucket, FIRST, null)) {
-                while (rows.next())
-                    rehearsal.row(rows.key(), EtcdRecords.value(view, bucket, rows.key(), rows.value()));
+            dryRun.bucket(bucket.bucketName());
+            try (var records = view.scan(bucket, FIRST, null)) {
+                while (records.next())
+                    dryRun.put(records.key(), EtcdRecords.value(view, bucket, records.key(), records.value()));
             }
         }
-        return rehearsal.pages();
+        return dryRun.pages();
     }
 
     private static MessageDigest sha256() {
@@ -143,39 +144,39 @@ public final class BoltSnapshot implements AutoCloseable {
     }
 
     /** The next part; null behind the checksum, and once it is closed. */
-    public synchronized @Nullable Part next() {
-        if (ended || closed) return null;
+    public synchronized @Nullable Chunk next() {
+        if (finished || closed) return null;
         try {
-            while (parts.full.isEmpty() && !written) writeMore();
+            while (chunks.full.isEmpty() && !written) writeMore();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var bytes = parts.full.poll();
+        var bytes = chunks.full.poll();
         if (bytes == null) {
-            ended = true;
-            return new Part(sha256.digest(), 0);
+            finished = true;
+            return new Chunk(sha256.digest(), 0);
         }
         sha256.update(bytes);
         sentBytes += bytes.length;
-        return new Part(bytes, sizeBytes - sentBytes);
+        return new Chunk(bytes, sizeBytes - sentBytes);
     }
 
     private void writeMore() throws IOException {
-        var current = rows;
+        var current = records;
         if (current == null) {
             if (nextBucket < BUCKETS.length) {
                 var bucket = BUCKETS[nextBucket++];
                 writer.bucket(bucket.bucketName());
-                rows = view.scan(bucket, FIRST, null);
+                records = view.scan(bucket, FIRST, null);
             } else if (writer.finish()) {
-                parts.flush();
+                chunks.flush();
                 written = true;
             }
         } else if (current.next()) {
-            writer.row(current.key(), EtcdRecords.value(view, BUCKETS[nextBucket - 1], current.key(), current.value()));
+            writer.put(current.key(), EtcdRecords.value(view, BUCKETS[nextBucket - 1], current.key(), current.value()));
         } else {
             current.close();
-            rows = null;
+            records = null;
         }
     }
 
@@ -184,7 +185,7 @@ public final class BoltSnapshot implements AutoCloseable {
     public synchronized void close() {
         if (closed) return;
         closed = true;
-        if (rows != null) rows.close();
+        if (records != null) records.close();
         view.close();
     }
 }

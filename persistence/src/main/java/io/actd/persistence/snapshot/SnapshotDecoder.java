@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotDecoder {
     /** Takes what is read, in order. */
     interface Sink {
-        void header(SnapshotHeader header);
+        void onHeader(SnapshotHeader onHeader);
 
-        void row(Bucket bucket, byte[] key, byte[] value);
+        void onRecord(Bucket bucket, byte[] key, byte[] value);
     }
 
     private final Sink sink;
@@ -20,29 +20,30 @@ final class SnapshotDecoder {
     private ByteBuffer pending = ByteBuffer.allocate(0);
 
     private @Nullable SnapshotHeader header;
-    private long rowCount;
-    private boolean ended;
+    private long recordCount;
+    private boolean finished;
 
     SnapshotDecoder(Sink sink) {
         this.sink = sink;
     }
 
     /** True once the trailer was read and right. */
-    boolean hasEnded() {
-        return ended;
+    boolean isFinished() {
+        return finished;
     }
 
     /** @throws CorruptSnapshotException if this is not the next slice, or not as it was sent */
-    void add(ByteBuffer slice) {
-        int length = slice.remaining() - SnapshotEncoder.CHECKSUM_BYTES;
-        if (length <= 0) throw new CorruptSnapshotException("slice of " + slice.remaining() + " bytes");
-        var content = slice.slice(slice.position(), length);
+    void add(ByteBuffer chunk) {
+        int length = chunk.remaining() - SnapshotEncoder.CHECKSUM_BYTES;
+        if (length <= 0) throw new CorruptSnapshotException("slice of " + chunk.remaining() + " bytes");
+        var content = chunk.slice(chunk.position(), length);
         crc.update(content.duplicate());
-        int stated = slice.getInt(slice.position() + length);
-        if (stated != (int) crc.getValue()) throw new CorruptSnapshotException("wrong checksum behind row " + rowCount);
+        int stated = chunk.getInt(chunk.position() + length);
+        if (stated != (int) crc.getValue())
+            throw new CorruptSnapshotException("wrong checksum behind row " + recordCount);
         append(content);
         while (decodeNext()) {}
-        if (ended && pending.hasRemaining()) throw new CorruptSnapshotException("bytes behind the trailer");
+        if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes behind the trailer");
     }
 
     private void append(ByteBuffer content) {
@@ -60,40 +61,40 @@ final class SnapshotDecoder {
     }
 
     private boolean decodeNext() {
-        if (!pending.hasRemaining() || ended) return false;
+        if (!pending.hasRemaining() || finished) return false;
         if (header == null) {
             header = SnapshotHeader.decode(pending);
-            if (header != null) sink.header(header);
+            if (header != null) sink.onHeader(header);
             return header != null;
         }
-        return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRow();
+        return pending.get(pending.position()) == SnapshotEncoder.TRAILER ? decodeTrailer() : decodeRecord();
     }
 
     private boolean decodeTrailer() {
         if (pending.remaining() < SnapshotEncoder.TRAILER_BYTES) return false;
         pending.get();
         long sent = pending.getLong();
-        if (sent != rowCount) throw new CorruptSnapshotException(rowCount + " rows arrived of " + sent);
-        ended = true;
+        if (sent != recordCount) throw new CorruptSnapshotException(recordCount + " rows arrived of " + sent);
+        finished = true;
         return true;
     }
 
-    private boolean decodeRow() {
-        if (pending.remaining() < SnapshotEncoder.ROW_HEAD_BYTES) return false;
+    private boolean decodeRecord() {
+        if (pending.remaining() < SnapshotEncoder.RECORD_HEADER_BYTES) return false;
         int at = pending.position();
         int keyBytes = pending.getInt(at + 1);
         int valueBytes = pending.getInt(at + 1 + Integer.BYTES);
         if (keyBytes < 0 || valueBytes < 0)
-            throw new CorruptSnapshotException("row of negative size behind row " + rowCount);
-        if (pending.remaining() < (long) SnapshotEncoder.ROW_HEAD_BYTES + keyBytes + valueBytes) return false;
+            throw new CorruptSnapshotException("row of negative size behind row " + recordCount);
+        if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
         var bucket = Bucket.ofNumber(pending.get());
-        if (bucket == null) throw new CorruptSnapshotException("unknown bucket behind row " + rowCount);
-        pending.position(at + SnapshotEncoder.ROW_HEAD_BYTES);
+        if (bucket == null) throw new CorruptSnapshotException("unknown bucket behind row " + recordCount);
+        pending.position(at + SnapshotEncoder.RECORD_HEADER_BYTES);
         var key = new byte[keyBytes];
         var value = new byte[valueBytes];
         pending.get(key).get(value);
-        rowCount++;
-        sink.row(bucket, key, value);
+        recordCount++;
+        sink.onRecord(bucket, key, value);
         return true;
     }
 }

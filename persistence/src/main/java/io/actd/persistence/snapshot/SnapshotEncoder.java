@@ -18,127 +18,127 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotEncoder implements AutoCloseable {
     /** Size of a slice unless asked otherwise. */
-    public static final int SLICE_BYTES = 256 << 10;
+    public static final int CHUNK_BYTES = 256 << 10;
 
     static final int CHECKSUM_BYTES = Integer.BYTES;
-    static final int ROW_HEAD_BYTES = 1 + 2 * Integer.BYTES;
+    static final int RECORD_HEADER_BYTES = 1 + 2 * Integer.BYTES;
     static final byte TRAILER = 0;
     static final int TRAILER_BYTES = 1 + Long.BYTES;
 
     /** A piece of the copy with its checksum; never compared. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Slice(byte[] bytes, boolean last) {}
+    public record Chunk(byte[] bytes, boolean last) {}
 
     private static final Bucket[] BUCKETS = Bucket.values();
 
     private final Backend.View view;
-    private final SnapshotMetadata mark;
-    private final int sliceBytes;
+    private final SnapshotMetadata metadata;
+    private final int chunkBytes;
     private final CRC32C crc = new CRC32C();
     /** Encoded rows that are not yet in a slice; a part of the first may already be in one. */
-    private final Deque<byte[]> pieces = new ArrayDeque<>();
+    private final Deque<byte[]> fragments = new ArrayDeque<>();
 
-    private int firstPieceFrom;
+    private int firstFragmentOffset;
     private int nextBucket;
-    private Backend.@Nullable Cursor rows;
-    private long rowCount;
-    private boolean trailerMade;
+    private Backend.@Nullable Cursor records;
+    private long recordCount;
+    private boolean trailerEncoded;
 
-    private SnapshotEncoder(Backend.View view, long clusterId, int sliceBytes) {
+    private SnapshotEncoder(Backend.View view, long clusterId, int chunkBytes) {
         this.view = view;
-        this.mark = ConsistentIndexReader.of(view);
-        this.sliceBytes = sliceBytes;
-        pieces.add(new SnapshotHeader(clusterId, mark).encode());
+        this.metadata = ConsistentIndexReader.of(view);
+        this.chunkBytes = chunkBytes;
+        fragments.add(new SnapshotHeader(clusterId, metadata).encode());
     }
 
     /** Begins a copy of the rows flushed by now. They cover at least all entries that the log was allowed to forget. */
     public static SnapshotEncoder of(StateMachine state, long clusterId) {
-        return of(state, clusterId, SLICE_BYTES);
+        return of(state, clusterId, CHUNK_BYTES);
     }
 
     /** As {@link #of(StateMachine, long)}, in slices of at most so many bytes. */
-    public static SnapshotEncoder of(StateMachine state, long clusterId, int sliceBytes) {
-        return of(state.flushed(), clusterId, sliceBytes);
+    public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
+        return of(state.flushedView(), clusterId, chunkBytes);
     }
 
     /** @param view closed with the copy */
-    static SnapshotEncoder of(Backend.View view, long clusterId, int sliceBytes) {
-        boolean begun = false;
+    static SnapshotEncoder of(Backend.View view, long clusterId, int chunkBytes) {
+        boolean started = false;
         try {
-            var copy = new SnapshotEncoder(view, clusterId, sliceBytes);
-            begun = true;
-            return copy;
+            var encoder = new SnapshotEncoder(view, clusterId, chunkBytes);
+            started = true;
+            return encoder;
         } finally {
-            if (!begun) view.close();
+            if (!started) view.close();
         }
     }
 
     /** The last applied entry and the membership in the copy; index 0 if nothing was ever flushed. */
-    public SnapshotMetadata mark() {
-        return mark;
+    public SnapshotMetadata metadata() {
+        return metadata;
     }
 
     /** The next slice. Not to be called after the last one. */
-    public Slice next() {
-        var slice = new byte[sliceBytes];
-        int end = sliceBytes - CHECKSUM_BYTES;
+    public Chunk next() {
+        var chunk = new byte[chunkBytes];
+        int end = chunkBytes - CHECKSUM_BYTES;
         int at = 0;
-        while (at < end && hasPiece()) {
-            var piece = pieces.getFirst();
-            int length = Math.min(end - at, piece.length - firstPieceFrom);
-            System.arraycopy(piece, firstPieceFrom, slice, at, length);
+        while (at < end && hasFragment()) {
+            var fragment = fragments.getFirst();
+            int length = Math.min(end - at, fragment.length - firstFragmentOffset);
+            System.arraycopy(fragment, firstFragmentOffset, chunk, at, length);
             at += length;
-            firstPieceFrom += length;
-            if (firstPieceFrom == piece.length) {
-                pieces.removeFirst();
-                firstPieceFrom = 0;
+            firstFragmentOffset += length;
+            if (firstFragmentOffset == fragment.length) {
+                fragments.removeFirst();
+                firstFragmentOffset = 0;
             }
         }
         if (at == 0) throw new IllegalStateException("the copy has ended");
-        crc.update(slice, 0, at);
-        ByteBuffer.wrap(slice).putInt(at, (int) crc.getValue());
-        boolean last = !hasPiece();
-        return new Slice(at == end ? slice : Arrays.copyOf(slice, at + CHECKSUM_BYTES), last);
+        crc.update(chunk, 0, at);
+        ByteBuffer.wrap(chunk).putInt(at, (int) crc.getValue());
+        boolean last = !hasFragment();
+        return new Chunk(at == end ? chunk : Arrays.copyOf(chunk, at + CHECKSUM_BYTES), last);
     }
 
-    private boolean hasPiece() {
-        while (pieces.isEmpty() && !trailerMade) encodeNext();
-        return !pieces.isEmpty();
+    private boolean hasFragment() {
+        while (fragments.isEmpty() && !trailerEncoded) encodeNext();
+        return !fragments.isEmpty();
     }
 
     private void encodeNext() {
-        var current = rows;
+        var current = records;
         if (current == null) {
-            if (nextBucket == BUCKETS.length) makeTrailer();
-            else rows = view.scan(BUCKETS[nextBucket++], new byte[0], null);
+            if (nextBucket == BUCKETS.length) encodeTrailer();
+            else records = view.scan(BUCKETS[nextBucket++], new byte[0], null);
         } else if (current.next()) {
-            encodeRow(BUCKETS[nextBucket - 1], current.key(), current.value());
+            encodeRecord(BUCKETS[nextBucket - 1], current.key(), current.value());
         } else {
             current.close();
-            rows = null;
+            records = null;
         }
     }
 
-    private void encodeRow(Bucket bucket, byte[] key, byte[] value) {
-        var head = ByteBuffer.allocate(ROW_HEAD_BYTES + key.length);
+    private void encodeRecord(Bucket bucket, byte[] key, byte[] value) {
+        var head = ByteBuffer.allocate(RECORD_HEADER_BYTES + key.length);
         head.put(bucket.number()).putInt(key.length).putInt(value.length).put(key);
-        pieces.add(head.array());
-        if (value.length > 0) pieces.add(value);
-        rowCount++;
+        fragments.add(head.array());
+        if (value.length > 0) fragments.add(value);
+        recordCount++;
     }
 
-    private void makeTrailer() {
-        trailerMade = true;
-        pieces.add(ByteBuffer.allocate(TRAILER_BYTES)
+    private void encodeTrailer() {
+        trailerEncoded = true;
+        fragments.add(ByteBuffer.allocate(TRAILER_BYTES)
                 .put(TRAILER)
-                .putLong(rowCount)
+                .putLong(recordCount)
                 .array());
     }
 
     /** Closing twice is fine. */
     @Override
     public void close() {
-        if (rows != null) rows.close();
+        if (records != null) records.close();
         view.close();
     }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The header of a copy, before its rows.
  *
  * @param clusterId cluster that the store belongs to
- * @param mark last applied entry and membership of the store
+ * @param metadata last applied entry and membership of the store
  */
-record SnapshotHeader(long clusterId, SnapshotMetadata mark) {
+record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
     static final byte VERSION = 1;
 
     private static final byte[] MAGIC = "actdcopy".getBytes(StandardCharsets.US_ASCII);
@@ -23,10 +23,10 @@ record SnapshotHeader(long clusterId, SnapshotMetadata mark) {
     private static final int MAX_IDS = 10_000;
 
     byte[] encode() {
-        var membership = mark.membership();
+        var membership = metadata.membership();
         int ids = membership.voters().size() + membership.learners().size();
         var to = ByteBuffer.allocate(FIXED_BYTES + 2 * Integer.BYTES + ids * Long.BYTES);
-        to.put(MAGIC).put(VERSION).putLong(clusterId).putLong(mark.index()).putLong(mark.term());
+        to.put(MAGIC).put(VERSION).putLong(clusterId).putLong(metadata.index()).putLong(metadata.term());
         putIds(to, membership.voters());
         putIds(to, membership.learners());
         return to.array();

@@ -17,32 +17,32 @@ public final class SnapshotRestorer implements AutoCloseable {
     /** Small, because other threads that need this processor wait for the end of a batch. */
     private static final int BATCH_BYTES = 64 << 10;
 
-    private final Backend engine;
+    private final Backend backend;
     private final Failpoints failpoints;
     private final SnapshotHeader expected;
-    private final SnapshotDecoder decoder = new SnapshotDecoder(new Receiving());
+    private final SnapshotDecoder decoder = new SnapshotDecoder(new BatchingSink());
     private WriteBatch batch = new WriteBatch();
     private final WriteBatch completion = new WriteBatch();
     private int batchBytes;
     private boolean complete;
-    private boolean handedOver;
+    private boolean backendTaken;
 
-    /** @param engine empty */
-    SnapshotRestorer(Backend engine, Failpoints failpoints, long clusterId, SnapshotMetadata mark) {
-        this.engine = engine;
+    /** @param backend empty */
+    SnapshotRestorer(Backend backend, Failpoints failpoints, long clusterId, SnapshotMetadata metadata) {
+        this.backend = backend;
         this.failpoints = failpoints;
-        this.expected = new SnapshotHeader(clusterId, mark);
+        this.expected = new SnapshotHeader(clusterId, metadata);
     }
 
-    private final class Receiving implements SnapshotDecoder.Sink {
+    private final class BatchingSink implements SnapshotDecoder.Sink {
         @Override
-        public void header(SnapshotHeader header) {
+        public void onHeader(SnapshotHeader header) {
             if (!header.equals(expected))
                 throw new CorruptSnapshotException("copy of " + header + " instead of " + expected);
         }
 
         @Override
-        public void row(Bucket bucket, byte[] key, byte[] value) {
+        public void onRecord(Bucket bucket, byte[] key, byte[] value) {
             if (ConsistentIndexReader.isIndex(bucket, key)) {
                 completion.put(bucket, key, value);
                 return;
@@ -56,7 +56,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     @SuppressWarnings("ThreadPriorityCheck") // for others' sake, nothing here relies on it
     private void writeBatch() {
         if (batch.isEmpty()) return;
-        engine.write(batch, false);
+        backend.write(batch, false);
         batch = new WriteBatch();
         batchBytes = 0;
         failpoints.hit(SnapshotFailpoints.AFTER_BATCH);
@@ -68,10 +68,10 @@ public final class SnapshotRestorer implements AutoCloseable {
      *
      * @throws CorruptSnapshotException if it is not the next one as it was sent; the builder is of no more use then
      */
-    public void add(ByteBuffer slice, boolean last) {
+    public void add(ByteBuffer chunk, boolean last) {
         if (complete) throw new CorruptSnapshotException("slice behind the last");
-        decoder.add(slice);
-        if (decoder.hasEnded() != last)
+        decoder.add(chunk);
+        if (decoder.isFinished() != last)
             throw new CorruptSnapshotException(last ? "the copy ends early" : "the copy does not end");
         if (last) complete();
     }
@@ -80,21 +80,21 @@ public final class SnapshotRestorer implements AutoCloseable {
         writeBatch();
         if (completion.isEmpty()) throw new CorruptSnapshotException("the copy does not say how far it is applied");
         failpoints.hit(SnapshotFailpoints.BEFORE_COMPLETE);
-        engine.write(completion, true);
+        backend.write(completion, true);
         complete = true;
         failpoints.hit(SnapshotFailpoints.AFTER_COMPLETE);
     }
 
     /** The engine of the complete store, open; from now on the caller's to close. */
-    public Backend handOver() {
+    public Backend takeBackend() {
         if (!complete) throw new IllegalStateException("the copy has not ended");
-        handedOver = true;
-        return engine;
+        backendTaken = true;
+        return backend;
     }
 
     /** Closes the engine unless it was handed over. */
     @Override
     public void close() {
-        if (!handedOver) engine.close();
+        if (!backendTaken) backend.close();
     }
 }

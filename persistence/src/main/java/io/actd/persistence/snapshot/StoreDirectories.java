@@ -22,20 +22,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
-    private static final String FIRST = "db";
+    private static final String INITIAL_NAME = "db";
     // Sorted as text, the names are in the order of their index, with FIRST before them.
     private static final Pattern NAME = Pattern.compile("db(-[0-9a-f]{16})?");
 
     /** A store's name and its engine, opened. */
-    public record OpenStore(String name, Backend engine) {}
+    public record OpenStore(String name, Backend backend) {}
 
-    private final BackendFactory engine;
+    private final BackendFactory backendFactory;
     private final Environment environment;
     private final Path parent;
 
     /** @param parent where the directories are; exists */
-    public StoreDirectories(BackendFactory engine, Environment environment, Path parent) {
-        this.engine = engine;
+    public StoreDirectories(BackendFactory backendFactory, Environment environment, Path parent) {
+        this.backendFactory = backendFactory;
         this.environment = environment;
         this.parent = parent;
     }
@@ -50,23 +50,23 @@ public final class StoreDirectories {
      * whatever state a crash left them. If no store goes with the log, nothing is removed and the first is opened; the caller
      * then finds out what is wrong.
      */
-    public OpenStore openFor(WalRecovery log) {
+    public OpenStore openFor(WalRecovery wal) {
         var names = names();
         UncheckedIOException unreadable = null;
         for (var name : names.reversed()) {
             OpenStore store = null;
             try {
                 store = open(name);
-                if (fits(store, log)) {
+                if (matchesWal(store, wal)) {
                     names.stream().filter(other -> !other.equals(name)).forEach(this::delete);
                     return store;
                 }
                 LOG.info("store {} does not go with the log", parent.resolve(name));
-                store.engine().close();
+                store.backend().close();
             } catch (UncheckedIOException e) {
                 LOG.warn("store {} can not be read", parent.resolve(name), e);
                 if (unreadable == null) unreadable = e;
-                if (store != null) store.engine().close();
+                if (store != null) store.backend().close();
             }
         }
         if (unreadable != null) throw unreadable;
@@ -74,13 +74,13 @@ public final class StoreDirectories {
     }
 
     /** Whether the log can go on from the last entry applied to the store. */
-    private static boolean fits(OpenStore store, WalRecovery log) {
-        var applied = ConsistentIndexReader.entry(store.engine());
-        boolean complete = applied.index() > 0 || store.name().equals(FIRST);
+    private static boolean matchesWal(OpenStore store, WalRecovery wal) {
+        var applied = ConsistentIndexReader.entry(store.backend());
+        boolean complete = applied.index() > 0 || store.name().equals(INITIAL_NAME);
         return complete
-                && applied.index() >= log.mark().index()
-                && applied.index() <= log.lastIndex()
-                && applied.term() == log.termAt(applied.index());
+                && applied.index() >= wal.snapshot().index()
+                && applied.index() <= wal.lastIndex()
+                && applied.term() == wal.termAt(applied.index());
     }
 
     private List<String> names() {
@@ -88,7 +88,7 @@ public final class StoreDirectories {
             var names = new ArrayList<>(environment.disk().list(parent).stream()
                     .filter(name -> NAME.matcher(name).matches())
                     .toList());
-            if (names.isEmpty()) names.add(FIRST);
+            if (names.isEmpty()) names.add(INITIAL_NAME);
             return names;
         } catch (IOException e) {
             throw failed("list", parent, e);
@@ -103,14 +103,14 @@ public final class StoreDirectories {
         } catch (IOException e) {
             throw failed("create", directory, e);
         }
-        return new OpenStore(name, engine.open(directory, environment));
+        return new OpenStore(name, backendFactory.open(directory, environment));
     }
 
     /** Begins a store for a copy from a leader. No store of the same index may be in use. Blocking I/O. */
-    public SnapshotRestorer build(long clusterId, SnapshotMetadata mark) {
-        var name = nameOf(mark.index());
+    public SnapshotRestorer newRestorer(long clusterId, SnapshotMetadata metadata) {
+        var name = nameOf(metadata.index());
         delete(name);
-        return new SnapshotRestorer(open(name).engine(), environment.failpoints(), clusterId, mark);
+        return new SnapshotRestorer(open(name).backend(), environment.failpoints(), clusterId, metadata);
     }
 
     /** Removes a store that is closed; missing is fine. Blocking I/O. */
@@ -118,7 +118,7 @@ public final class StoreDirectories {
         var directory = parent.resolve(name);
         try {
             environment.failpoints().hit(SnapshotFailpoints.BEFORE_DELETE);
-            engine.delete(directory, environment);
+            backendFactory.delete(directory, environment);
             environment.failpoints().hit(SnapshotFailpoints.AFTER_DELETE);
             environment.disk().syncDirectory(parent);
         } catch (IOException e) {

@@ -34,12 +34,12 @@ final class AlarmTable implements AlarmView {
 
     static AlarmTable load(BufferedBackend backend) {
         var table = new AlarmTable(backend);
-        var rows = new ArrayList<AlarmMember>();
-        RecordCodec.each(
+        var records = new ArrayList<AlarmMember>();
+        RecordCodec.forEach(
                 backend,
                 Bucket.ALARM,
-                (key, value) -> rows.add(RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM)));
-        table.replace(rows);
+                (key, value) -> records.add(RecordCodec.parse(AlarmMember.parser(), key, Bucket.ALARM)));
+        table.replace(records);
         return table;
     }
 
@@ -62,14 +62,14 @@ final class AlarmTable implements AlarmView {
      * all members.
      */
     @Nullable
-    EtcdError refusal(InternalRaftRequest request) {
+    EtcdError check(InternalRaftRequest request) {
         if (active.isEmpty()) return null;
         if (any(AlarmType.CORRUPT) && forbiddenWhenCorrupt(request)) return EtcdError.CORRUPT; // spec MT-8
-        return stopForSpace(request) ? EtcdError.NO_SPACE : null;
+        return isBlockedByNoSpace(request) ? EtcdError.NO_SPACE : null;
     }
 
     /** Spec MT-7. The refusal for a corrupt cluster comes first. */
-    boolean stopForSpace(InternalRaftRequest request) {
+    boolean isBlockedByNoSpace(InternalRaftRequest request) {
         return any(AlarmType.NOSPACE) && !any(AlarmType.CORRUPT) && SpaceCost.of(request) > 0;
     }
 
@@ -78,18 +78,18 @@ final class AlarmTable implements AlarmView {
                 .setMemberID(request.getMemberID())
                 .setAlarmValue(request.getAlarmValue())
                 .build();
-        List<AlarmMember> answer;
+        List<AlarmMember> result;
         switch (request.getAction()) {
-            case GET -> answer = ofType(request.getAlarmValue()); // spec MT-2
-            case ACTIVATE -> answer = activate(alarm);
-            case DEACTIVATE -> answer = deactivate(alarm);
+            case GET -> result = ofType(request.getAlarmValue()); // spec MT-2
+            case ACTIVATE -> result = activate(alarm);
+            case DEACTIVATE -> result = deactivate(alarm);
             default -> {
-                return CommandResult.refused(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
+                return CommandResult.failure(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
-        return CommandResult.answered(AlarmResponse.newBuilder()
+        return CommandResult.success(AlarmResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))
-                .addAllAlarms(answer)
+                .addAllAlarms(result)
                 .build());
     }
 

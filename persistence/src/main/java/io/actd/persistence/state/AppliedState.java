@@ -12,7 +12,7 @@ import io.actd.raft.SnapshotMetadata;
 
 /** The state that belongs to one store, as loaded from it. {@link StateMachine} explains its use. */
 final class AppliedState {
-    private static final byte[] CORRUPT = RecordCodec.ascii("actd_corrupt");
+    private static final byte[] CORRUPT = RecordCodec.utf8("actd_corrupt");
 
     final BufferedBackend backend;
     final MvccStore store;
@@ -21,7 +21,7 @@ final class AppliedState {
     final ClusterTable cluster;
     final ClusterExecutor clusterExecutor;
     final CommandExecutor executor;
-    final ConsistentIndex mark;
+    final ConsistentIndex consistentIndex;
     final AuthTable auth;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
@@ -35,7 +35,7 @@ final class AppliedState {
         this.store = MvccStore.load(backend, environment, leases::attach); // leases first: pairs hang on them
         this.alarms = AlarmTable.load(backend);
         this.cluster = ClusterTable.load(backend, options.version());
-        this.mark = ConsistentIndex.load(backend);
+        this.consistentIndex = ConsistentIndex.load(backend);
         this.clusterExecutor = new ClusterExecutor(cluster, headers, options.maxLearners());
         this.auth = AuthTable.load(backend);
         this.corrupt = backend.get(Bucket.META, CORRUPT) != null;
@@ -48,27 +48,27 @@ final class AppliedState {
                 cluster,
                 clusterExecutor,
                 auth,
-                new AuthExecutor(auth, tokens, mark, store, headers),
+                new AuthExecutor(auth, tokens, consistentIndex, store, headers),
                 headers,
                 options.minLeaseTtlSeconds());
     }
 
     /** Makes this the state whose size the memory budgets report. */
-    void reportTo(MemoryBudgets memory) {
+    void registerGauges(MemoryBudgets memory) {
         memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
-        memory.of(Budget.AUTH).measureWith(() -> auth.now().heapBytes() + alarms.heapBytes());
+        memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());
         memory.of(Budget.TOKENS).measureWith(tokens::heapBytes);
         memory.of(Budget.CACHE).measureWith(store::cacheBytes);
     }
 
     void markCorrupt() {
         corrupt = true;
-        var mark = new WriteBatch();
-        mark.put(Bucket.META, CORRUPT, CORRUPT);
-        backend.writeThrough(mark);
+        var consistentIndex = new WriteBatch();
+        consistentIndex.put(Bucket.META, CORRUPT, CORRUPT);
+        backend.writeThrough(consistentIndex);
     }
 
-    SnapshotMetadata snapshotMark() {
-        return new SnapshotMetadata(mark.index(), mark.term(), cluster.membership());
+    SnapshotMetadata snapshotMetadata() {
+        return new SnapshotMetadata(consistentIndex.index(), consistentIndex.term(), cluster.membership());
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leases gives the keys of a lease, which decide about its use
  */
-public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
+public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
     /** Checks the rights for a command when it is applied, where all members agree about them. */
     @Nullable
     EtcdError check(InternalRaftRequest command) {
@@ -25,9 +25,10 @@ public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
         if (command.hasPut()) return check(command.getPut());
         if (command.hasTxn()) return check(command.getTxn());
         if (command.hasDeleteRange()) return check(command.getDeleteRange());
-        if (command.hasLeaseRevoke()) return writeAll(command.getLeaseRevoke().getID());
-        if (command.hasLeaseGrant()) return user();
-        return needsRoot(command) ? root() : null;
+        if (command.hasLeaseRevoke())
+            return checkLeaseWrite(command.getLeaseRevoke().getID());
+        if (command.hasLeaseGrant()) return requireAuthenticated();
+        return needsRoot(command) ? requireRoot() : null;
     }
 
     private static boolean needsRoot(InternalRaftRequest command) {
@@ -47,74 +48,77 @@ public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
     }
 
     /** For requests that only root may make. */
-    public @Nullable EtcdError root() {
-        return state.refuseAdmin(who);
+    public @Nullable EtcdError requireRoot() {
+        return state.checkAdmin(caller);
     }
 
     /** A user may ask about itself; only root may ask about other users. */
-    public @Nullable EtcdError aboutUser(String name) {
-        return who.user().equals(name) ? null : root();
+    public @Nullable EtcdError checkUserAccess(String name) {
+        return caller.user().equals(name) ? null : requireRoot();
     }
 
     /** A user may ask about its own roles; only root may ask about others. */
-    public @Nullable EtcdError aboutRole(String name) {
-        var user = state.user(who.user());
-        return user != null && user.getRolesList().contains(name) ? null : root();
+    public @Nullable EtcdError checkRoleAccess(String name) {
+        var requireAuthenticated = state.user(caller.user());
+        return requireAuthenticated != null
+                        && requireAuthenticated.getRolesList().contains(name)
+                ? null
+                : requireRoot();
     }
 
     /** For requests that every authenticated user may make. */
-    public @Nullable EtcdError user() {
-        return state.enabled() && who.user().isEmpty() ? EtcdError.USER_EMPTY : null;
+    public @Nullable EtcdError requireAuthenticated() {
+        return state.enabled() && caller.user().isEmpty() ? EtcdError.USER_EMPTY : null;
     }
 
     /**
      * For a read that does not go through the log: the caller must be authenticated as of the present auth revision (spec A-24).
      */
-    public @Nullable EtcdError read(RangeRequest range) {
-        return unlessAhead(check(range));
+    public @Nullable EtcdError checkRead(RangeRequest range) {
+        return requireCurrentRevision(check(range));
     }
 
     /** As above. */
-    public @Nullable EtcdError read(TxnRequest txn) {
-        return unlessAhead(check(txn));
+    public @Nullable EtcdError checkRead(TxnRequest txn) {
+        return requireCurrentRevision(check(txn));
     }
 
-    private @Nullable EtcdError unlessAhead(@Nullable EtcdError refusal) {
-        boolean ahead = state.enabled() && who.authRevision() != 0 && who.authRevision() != state.revision();
-        return refusal == null && ahead ? EtcdError.AUTH_OLD_REVISION : refusal;
+    private @Nullable EtcdError requireCurrentRevision(@Nullable EtcdError error) {
+        boolean ahead = state.enabled() && caller.authRevision() != 0 && caller.authRevision() != state.revision();
+        return error == null && ahead ? EtcdError.AUTH_OLD_REVISION : error;
     }
 
     public @Nullable EtcdError check(RangeRequest range) {
-        return state.refuseRead(who, range.getKey(), range.getRangeEnd());
+        return state.checkRead(caller, range.getKey(), range.getRangeEnd());
     }
 
     private @Nullable EtcdError check(PutRequest put) {
-        var refusal = state.refuseWrite(who, put.getKey(), ByteString.EMPTY);
-        if (refusal == null && put.getLease() != 0) refusal = writeAll(put.getLease());
-        if (refusal == null && put.getPrevKv()) refusal = state.refuseRead(who, put.getKey(), ByteString.EMPTY);
-        return refusal;
+        var error = state.checkWrite(caller, put.getKey(), ByteString.EMPTY);
+        if (error == null && put.getLease() != 0) error = checkLeaseWrite(put.getLease());
+        if (error == null && put.getPrevKv()) error = state.checkRead(caller, put.getKey(), ByteString.EMPTY);
+        return error;
     }
 
     private @Nullable EtcdError check(DeleteRangeRequest delete) {
-        var refusal = state.refuseWrite(who, delete.getKey(), delete.getRangeEnd());
-        return refusal == null && delete.getPrevKv()
-                ? state.refuseRead(who, delete.getKey(), delete.getRangeEnd())
-                : refusal;
+        var error = state.checkWrite(caller, delete.getKey(), delete.getRangeEnd());
+        return error == null && delete.getPrevKv()
+                ? state.checkRead(caller, delete.getKey(), delete.getRangeEnd())
+                : error;
     }
 
     /** All compares, and the operations of both branches. */
     private @Nullable EtcdError check(TxnRequest txn) {
         for (Compare compare : txn.getCompareList()) {
-            var refusal = state.refuseRead(who, compare.getKey(), compare.getRangeEnd());
-            if (refusal != null) return refusal;
+            var error = state.checkRead(caller, compare.getKey(), compare.getRangeEnd());
+            if (error != null) return error;
         }
-        var refusal = check(txn.getSuccessList());
-        return refusal == null ? check(txn.getFailureList()) : refusal;
+        var error = check(txn.getSuccessList());
+        return error == null ? check(txn.getFailureList()) : error;
     }
 
     private @Nullable EtcdError check(List<RequestOp> ops) {
         for (RequestOp op : ops) {
-            var refusal =
+            var error =
                     switch (op.getRequestCase()) {
                         case REQUEST_RANGE -> check(op.getRequestRange());
                         case REQUEST_PUT -> check(op.getRequestPut());
@@ -122,7 +126,7 @@ public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
                         case REQUEST_TXN -> check(op.getRequestTxn());
                         case REQUEST_NOT_SET -> null;
                     };
-            if (refusal != null) return refusal;
+            if (error != null) return error;
         }
         return null;
     }
@@ -131,31 +135,31 @@ public record AuthChecks(AuthState state, AuthInfo who, LeaseView leases) {
      * For requests that renew, revoke or use a lease: the caller must have the right to write all its keys. Root always may, even
      * with an old token.
      */
-    public @Nullable EtcdError writeAll(long leaseId) {
-        if (root() == null) return null;
+    public @Nullable EtcdError checkLeaseWrite(long leaseId) {
+        if (requireRoot() == null) return null;
         for (ByteString key : leases.keysOf(leaseId)) {
-            var refusal = state.refuseWrite(who, key, ByteString.EMPTY);
-            if (refusal != null) return refusal;
+            var error = state.checkWrite(caller, key, ByteString.EMPTY);
+            if (error != null) return error;
         }
-        return user();
+        return requireAuthenticated();
     }
 
     /** For requests that list the keys of a lease: the caller must have the right to read all of them. */
-    public @Nullable EtcdError readAll(long leaseId) {
-        if (root() == null) return null;
+    public @Nullable EtcdError checkLeaseRead(long leaseId) {
+        if (requireRoot() == null) return null;
         for (ByteString key : leases.keysOf(leaseId)) {
-            var refusal = state.refuseRead(who, key, ByteString.EMPTY);
-            if (refusal != null) return refusal;
+            var error = state.checkRead(caller, key, ByteString.EMPTY);
+            if (error != null) return error;
         }
-        return user();
+        return requireAuthenticated();
     }
 
-    public @Nullable EtcdError readAllLeases() {
-        if (root() == null) return null;
+    public @Nullable EtcdError checkAllLeasesRead() {
+        if (requireRoot() == null) return null;
         for (var lease : leases.all()) {
-            var refusal = readAll(lease.leaseId());
-            if (refusal != null) return refusal;
+            var error = checkLeaseRead(lease.leaseId());
+            if (error != null) return error;
         }
-        return user();
+        return requireAuthenticated();
     }
 }

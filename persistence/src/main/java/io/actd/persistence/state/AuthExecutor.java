@@ -40,18 +40,23 @@ import org.jspecify.annotations.Nullable;
 /** Executes commands about users, roles and logins (spec auth.md). Writer thread. */
 final class AuthExecutor {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
-    private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
     private final AuthTable table;
     private final SimpleTokens tokens;
-    private final ConsistentIndex mark;
+    private final ConsistentIndex consistentIndex;
     private final MvccStore store;
     private final ResponseHeaders headers;
 
-    AuthExecutor(AuthTable table, SimpleTokens tokens, ConsistentIndex mark, MvccStore store, ResponseHeaders headers) {
+    AuthExecutor(
+            AuthTable table,
+            SimpleTokens tokens,
+            ConsistentIndex consistentIndex,
+            MvccStore store,
+            ResponseHeaders headers) {
         this.table = table;
         this.tokens = tokens;
-        this.mark = mark;
+        this.consistentIndex = consistentIndex;
         this.store = store;
         this.headers = headers;
     }
@@ -76,134 +81,134 @@ final class AuthExecutor {
 
     /** The password was checked before the command was proposed, at the auth revision in the header (0 in logs of etcd). */
     private CommandResult login(InternalAuthenticateRequest request, RequestHeader header) {
-        var now = table.now();
-        if (!now.enabled()) return CommandResult.refused(EtcdError.AUTH_NOT_ENABLED);
-        if (header.getAuthRevision() != 0 && header.getAuthRevision() != now.revision()) {
-            return CommandResult.refused(EtcdError.AUTH_OLD_REVISION);
+        var auth = table.current();
+        if (!auth.enabled()) return CommandResult.failure(EtcdError.AUTH_NOT_ENABLED);
+        if (header.getAuthRevision() != 0 && header.getAuthRevision() != auth.revision()) {
+            return CommandResult.failure(EtcdError.AUTH_OLD_REVISION);
         }
-        var user = now.user(request.getName());
-        if (user == null || user.getOptions().getNoPassword()) return CommandResult.refused(EtcdError.AUTH_FAILED);
-        var token = request.getSimpleToken() + "." + Long.toUnsignedString(mark.index() + 1);
+        var user = auth.user(request.getName());
+        if (user == null || user.getOptions().getNoPassword()) return CommandResult.failure(EtcdError.AUTH_FAILED);
+        var token = request.getSimpleToken() + "." + Long.toUnsignedString(consistentIndex.index() + 1);
         tokens.add(token, user.getName());
-        return CommandResult.answered(AuthenticateResponse.newBuilder()
+        return CommandResult.success(AuthenticateResponse.newBuilder()
                 .setHeader(header())
                 .setToken(token)
                 .build());
     }
 
     private CommandResult enable() {
-        var now = table.now();
-        if (!now.enabled()) {
-            var root = now.user(AuthState.ROOT);
-            if (root == null) return CommandResult.refused(EtcdError.ROOT_USER_MISSING);
-            if (!AuthState.isRoot(root)) return CommandResult.refused(EtcdError.ROOT_ROLE_MISSING);
-            table.switchTo(true);
+        var auth = table.current();
+        if (!auth.enabled()) {
+            var root = auth.user(AuthState.ROOT);
+            if (root == null) return CommandResult.failure(EtcdError.ROOT_USER_MISSING);
+            if (!AuthState.isRoot(root)) return CommandResult.failure(EtcdError.ROOT_ROLE_MISSING);
+            table.setEnabled(true);
         }
-        return done(AuthEnableResponse.newBuilder().setHeader(header()));
+        return success(AuthEnableResponse.newBuilder().setHeader(header()));
     }
 
     private CommandResult disable() {
-        if (table.now().enabled()) {
-            table.switchTo(false);
+        if (table.current().enabled()) {
+            table.setEnabled(false);
             tokens.clear();
         }
-        return done(AuthDisableResponse.newBuilder().setHeader(header()));
+        return success(AuthDisableResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-6. */
     private CommandResult add(AuthUserAddRequest request) {
-        if (request.getName().isEmpty()) return CommandResult.refused(EtcdError.USER_EMPTY);
-        if (table.now().user(request.getName()) != null) return CommandResult.refused(EtcdError.USER_EXISTS);
+        if (request.getName().isEmpty()) return CommandResult.failure(EtcdError.USER_EMPTY);
+        if (table.current().user(request.getName()) != null) return CommandResult.failure(EtcdError.USER_EXISTS);
         var user = User.newBuilder().setName(request.getNameBytes()).setOptions(request.getOptions());
         if (!request.getOptions().getNoPassword()) {
-            var password = decoded(request.getHashedPassword());
-            if (password == null) return CommandResult.refused(EtcdError.NO_PASSWORD_USER);
+            var password = decodePassword(request.getHashedPassword());
+            if (password == null) return CommandResult.failure(EtcdError.NO_PASSWORD_USER);
             user.setPassword(password);
         }
         table.put(user.build());
-        return done(AuthUserAddResponse.newBuilder().setHeader(header()));
+        return success(AuthUserAddResponse.newBuilder().setHeader(header()));
     }
 
     private CommandResult delete(AuthUserDeleteRequest request) {
         var name = request.getName();
-        if (isNeeded(name)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
-        if (table.now().user(name) == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
+        if (isProtectedRoot(name)) return CommandResult.failure(EtcdError.INVALID_AUTH_MANAGEMENT);
+        if (table.current().user(name) == null) return CommandResult.failure(EtcdError.USER_NOT_FOUND);
         table.removeUser(name);
         tokens.removeAllOf(name);
-        return done(AuthUserDeleteResponse.newBuilder().setHeader(header()));
+        return success(AuthUserDeleteResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-7. */
     private CommandResult changePassword(AuthUserChangePasswordRequest request) {
-        var user = table.now().user(request.getName());
-        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
+        var user = table.current().user(request.getName());
+        if (user == null) return CommandResult.failure(EtcdError.USER_NOT_FOUND);
         var changed = user.toBuilder();
         if (!user.getOptions().getNoPassword()) {
-            var password = decoded(request.getHashedPassword());
-            if (password == null) return CommandResult.refused(EtcdError.NO_PASSWORD_USER);
+            var password = decodePassword(request.getHashedPassword());
+            if (password == null) return CommandResult.failure(EtcdError.NO_PASSWORD_USER);
             changed.setPassword(password);
         }
         table.put(changed.build());
         tokens.removeAllOf(request.getName());
-        return done(AuthUserChangePasswordResponse.newBuilder().setHeader(header()));
+        return success(AuthUserChangePasswordResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-9. */
     private CommandResult grant(AuthUserGrantRoleRequest request) {
-        var now = table.now();
-        var user = now.user(request.getUser());
-        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
+        var auth = table.current();
+        var user = auth.user(request.getUser());
+        if (user == null) return CommandResult.failure(EtcdError.USER_NOT_FOUND);
         var name = request.getRole();
-        if (!name.equals(AuthState.ROOT) && now.role(name) == null)
-            return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
+        if (!name.equals(AuthState.ROOT) && auth.role(name) == null)
+            return CommandResult.failure(EtcdError.ROLE_NOT_FOUND);
         if (!user.getRolesList().contains(name)) {
             var roles = new ArrayList<>(user.getRolesList());
             roles.add(name);
             roles.sort(null);
             table.put(user.toBuilder().clearRoles().addAllRoles(roles).build());
         }
-        return done(AuthUserGrantRoleResponse.newBuilder().setHeader(header()));
+        return success(AuthUserGrantRoleResponse.newBuilder().setHeader(header()));
     }
 
     private CommandResult revoke(AuthUserRevokeRoleRequest request) {
-        if (isNeeded(request.getName()) && isNeeded(request.getRole())) {
-            return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
+        if (isProtectedRoot(request.getName()) && isProtectedRoot(request.getRole())) {
+            return CommandResult.failure(EtcdError.INVALID_AUTH_MANAGEMENT);
         }
-        var user = table.now().user(request.getName());
-        if (user == null) return CommandResult.refused(EtcdError.USER_NOT_FOUND);
-        if (!user.getRolesList().contains(request.getRole())) return CommandResult.refused(EtcdError.ROLE_NOT_GRANTED);
+        var user = table.current().user(request.getName());
+        if (user == null) return CommandResult.failure(EtcdError.USER_NOT_FOUND);
+        if (!user.getRolesList().contains(request.getRole())) return CommandResult.failure(EtcdError.ROLE_NOT_GRANTED);
         table.put(without(user, request.getRole()));
-        return done(AuthUserRevokeRoleResponse.newBuilder().setHeader(header()));
+        return success(AuthUserRevokeRoleResponse.newBuilder().setHeader(header()));
     }
 
     private CommandResult add(AuthRoleAddRequest request) {
-        if (request.getName().isEmpty()) return CommandResult.refused(EtcdError.ROLE_EMPTY);
-        if (table.now().role(request.getName()) != null) return CommandResult.refused(EtcdError.ROLE_EXISTS);
+        if (request.getName().isEmpty()) return CommandResult.failure(EtcdError.ROLE_EMPTY);
+        if (table.current().role(request.getName()) != null) return CommandResult.failure(EtcdError.ROLE_EXISTS);
         table.put(Role.newBuilder().setName(request.getNameBytes()).build());
-        return done(AuthRoleAddResponse.newBuilder().setHeader(header()));
+        return success(AuthRoleAddResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-11. */
     private CommandResult delete(AuthRoleDeleteRequest request) {
         var name = request.getRole();
-        if (isNeeded(name)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
-        var now = table.now();
-        if (now.role(name) == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
-        var changed = now.users()
+        if (isProtectedRoot(name)) return CommandResult.failure(EtcdError.INVALID_AUTH_MANAGEMENT);
+        var auth = table.current();
+        if (auth.role(name) == null) return CommandResult.failure(EtcdError.ROLE_NOT_FOUND);
+        var changed = auth.users()
                 .filter(user -> user.getRolesList().contains(name))
                 .map(user -> without(user, name))
                 .toList();
         table.removeRole(name, changed);
-        return done(AuthRoleDeleteResponse.newBuilder().setHeader(header()));
+        return success(AuthRoleDeleteResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-13. */
     private CommandResult grant(AuthRoleGrantPermissionRequest request) {
-        if (!request.hasPerm()) return CommandResult.refused(EtcdError.PERMISSION_NOT_GIVEN);
+        if (!request.hasPerm()) return CommandResult.failure(EtcdError.PERMISSION_NOT_GIVEN);
         var granted = request.getPerm();
-        if (!isRange(granted)) return CommandResult.refused(EtcdError.INVALID_AUTH_MANAGEMENT);
-        var role = table.now().role(request.getName());
-        if (role == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
+        if (!isRange(granted)) return CommandResult.failure(EtcdError.INVALID_AUTH_MANAGEMENT);
+        var role = table.current().role(request.getName());
+        if (role == null) return CommandResult.failure(EtcdError.ROLE_NOT_FOUND);
         var changed = role.toBuilder();
         int at = find(role, granted.getKey(), granted.getRangeEnd());
         if (at >= 0) {
@@ -215,17 +220,17 @@ final class AuthExecutor {
             changed.addKeyPermission(before, granted);
         }
         table.put(changed.build());
-        return done(AuthRoleGrantPermissionResponse.newBuilder().setHeader(header()));
+        return success(AuthRoleGrantPermissionResponse.newBuilder().setHeader(header()));
     }
 
     /** Spec A-14. */
     private CommandResult revoke(AuthRoleRevokePermissionRequest request) {
-        var role = table.now().role(request.getRole());
-        if (role == null) return CommandResult.refused(EtcdError.ROLE_NOT_FOUND);
+        var role = table.current().role(request.getRole());
+        if (role == null) return CommandResult.failure(EtcdError.ROLE_NOT_FOUND);
         int at = find(role, request.getKey(), request.getRangeEnd());
-        if (at < 0) return CommandResult.refused(EtcdError.PERMISSION_NOT_GRANTED);
+        if (at < 0) return CommandResult.failure(EtcdError.PERMISSION_NOT_GRANTED);
         table.put(role.toBuilder().removeKeyPermission(at).build());
-        return done(AuthRoleRevokePermissionResponse.newBuilder().setHeader(header()));
+        return success(AuthRoleRevokePermissionResponse.newBuilder().setHeader(header()));
     }
 
     private static int find(Role role, ByteString key, ByteString rangeEnd) {
@@ -239,12 +244,12 @@ final class AuthExecutor {
     private static boolean isRange(Permission permission) {
         var end = permission.getRangeEnd();
         return !permission.getKey().isEmpty()
-                && (end.isEmpty() || end.equals(OPEN) || BYTES.compare(permission.getKey(), end) < 0);
+                && (end.isEmpty() || end.equals(OPEN_END) || BYTES.compare(permission.getKey(), end) < 0);
     }
 
     /** Whether the user or role is root, which must stay while auth is on, to manage users. */
-    private boolean isNeeded(String name) {
-        return table.now().enabled() && name.equals(AuthState.ROOT);
+    private boolean isProtectedRoot(String name) {
+        return table.current().enabled() && name.equals(AuthState.ROOT);
     }
 
     private static User without(User user, String role) {
@@ -254,7 +259,7 @@ final class AuthExecutor {
     }
 
     /** The bcrypt hash of the password; null if the text is not Base64. */
-    private static @Nullable ByteString decoded(String hashed) {
+    private static @Nullable ByteString decodePassword(String hashed) {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(hashed));
         } catch (IllegalArgumentException e) {
@@ -266,7 +271,7 @@ final class AuthExecutor {
         return headers.at(store.revision());
     }
 
-    private static CommandResult done(Message.Builder response) {
-        return CommandResult.answered(response.build());
+    private static CommandResult success(Message.Builder response) {
+        return CommandResult.success(response.build());
     }
 }

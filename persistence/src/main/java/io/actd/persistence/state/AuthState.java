@@ -26,12 +26,12 @@ public final class AuthState {
      * A role with the ranges that it may read and write (spec A-16). They are not merged for each user: that would take memory for
      * every pair of a user and a permission.
      */
-    private static final class Rights {
+    private static final class RolePermissions {
         final Role role;
         private volatile @Nullable KeyRanges read;
         private volatile @Nullable KeyRanges write;
 
-        Rights(Role role) {
+        RolePermissions(Role role) {
             this.role = role;
         }
 
@@ -58,14 +58,14 @@ public final class AuthState {
     private final long revision;
     // Persistent maps: a change copies one path of the tree.
     private final TreeMap<String, User> users;
-    private final TreeMap<String, Rights> roles;
+    private final TreeMap<String, RolePermissions> roles;
     private final long heapBytes;
 
     private AuthState(
             boolean enabled,
             long revision,
             TreeMap<String, User> users,
-            TreeMap<String, Rights> roles,
+            TreeMap<String, RolePermissions> roles,
             long heapBytes) {
         this.enabled = enabled;
         this.revision = revision;
@@ -110,8 +110,8 @@ public final class AuthState {
     }
 
     public @Nullable Role role(String name) {
-        var rights = find(roles, name);
-        return rights == null ? null : rights.role;
+        var permissions = find(roles, name);
+        return permissions == null ? null : permissions.role;
     }
 
     /** In ascending order. */
@@ -129,36 +129,36 @@ public final class AuthState {
     }
 
     /** Null if the caller may do what only root may (spec ). */
-    public @Nullable EtcdError refuseAdmin(AuthInfo who) {
+    public @Nullable EtcdError checkAdmin(AuthInfo caller) {
         if (!enabled) return null;
-        if (who.user().isEmpty()) return EtcdError.USER_EMPTY;
-        var user = user(who.user());
+        if (caller.user().isEmpty()) return EtcdError.USER_EMPTY;
+        var user = user(caller.user());
         if (user == null) return EtcdError.USER_NOT_FOUND;
         return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
     }
 
     /** Null if the caller may read all keys of the range. */
-    public @Nullable EtcdError refuseRead(AuthInfo who, ByteString key, ByteString rangeEnd) {
-        return refuse(who, Rights::read, key, rangeEnd);
+    public @Nullable EtcdError checkRead(AuthInfo caller, ByteString key, ByteString rangeEnd) {
+        return checkRange(caller, RolePermissions::read, key, rangeEnd);
     }
 
     /** Null if the caller may write all keys of the range. */
-    public @Nullable EtcdError refuseWrite(AuthInfo who, ByteString key, ByteString rangeEnd) {
-        return refuse(who, Rights::write, key, rangeEnd);
+    public @Nullable EtcdError checkWrite(AuthInfo caller, ByteString key, ByteString rangeEnd) {
+        return checkRange(caller, RolePermissions::write, key, rangeEnd);
     }
 
-    private @Nullable EtcdError refuse(
-            AuthInfo who, Function<Rights, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
+    private @Nullable EtcdError checkRange(
+            AuthInfo caller, Function<RolePermissions, KeyRanges> allowed, ByteString key, ByteString rangeEnd) {
         if (!enabled) return null;
-        if (who.authRevision() == 0) return EtcdError.USER_EMPTY;
-        if (Long.compareUnsigned(who.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
-        var user = user(who.user());
+        if (caller.authRevision() == 0) return EtcdError.USER_EMPTY;
+        if (Long.compareUnsigned(caller.authRevision(), revision) < 0) return EtcdError.AUTH_OLD_REVISION; // spec A-24
+        var user = user(caller.user());
         if (user == null) return EtcdError.PERMISSION_DENIED;
         if (isRoot(user)) return null;
         var ranges = new ArrayList<KeyRanges>(user.getRolesCount());
         for (var name : user.getRolesList()) {
-            var rights = find(roles, name);
-            if (rights != null) ranges.add(allowed.apply(rights));
+            var permissions = find(roles, name);
+            if (permissions != null) ranges.add(allowed.apply(permissions));
         }
         return KeyRanges.cover(ranges, key, rangeEnd) ? null : EtcdError.PERMISSION_DENIED;
     }
@@ -180,7 +180,7 @@ public final class AuthState {
 
     /** @param role null to remove it */
     AuthState withRole(String name, @Nullable Role role) {
-        var changed = role == null ? roles.removed(name) : roles.updated(name, new Rights(role));
+        var changed = role == null ? roles.removed(name) : roles.updated(name, new RolePermissions(role));
         return new AuthState(enabled, revision, users, changed, heapBytes - heapBytes(role(name)) + heapBytes(role));
     }
 }

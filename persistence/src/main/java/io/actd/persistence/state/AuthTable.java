@@ -6,10 +6,10 @@ import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import java.util.List;
 
-/** Users and roles as stored (spec FM-71). Changed by the writer thread; {@link #now} may be read from any. */
+/** Users and roles as stored (spec FM-71). Changed by the writer thread; {@link #current} may be read from any. */
 final class AuthTable {
-    private static final byte[] ENABLED = RecordCodec.ascii("authEnabled");
-    private static final byte[] REVISION = RecordCodec.ascii("authRevision");
+    private static final byte[] ENABLED = RecordCodec.utf8("authEnabled");
+    private static final byte[] REVISION = RecordCodec.utf8("authRevision");
 
     private final BufferedBackend backend;
     private volatile AuthState state = AuthState.EMPTY;
@@ -20,56 +20,56 @@ final class AuthTable {
 
     static AuthTable load(BufferedBackend backend) {
         var table = new AuthTable(backend);
-        RecordCodec.each(
+        RecordCodec.forEach(
                 backend,
                 Bucket.AUTH_USERS,
-                (key, row) -> table.state = table.now()
-                        .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), row, Bucket.AUTH_USERS)));
-        RecordCodec.each(
+                (key, record) -> table.state = table.current()
+                        .withUser(RecordCodec.text(key), RecordCodec.parse(User.parser(), record, Bucket.AUTH_USERS)));
+        RecordCodec.forEach(
                 backend,
                 Bucket.AUTH_ROLES,
-                (key, row) -> table.state = table.now()
-                        .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), row, Bucket.AUTH_ROLES)));
+                (key, record) -> table.state = table.current()
+                        .withRole(RecordCodec.text(key), RecordCodec.parse(Role.parser(), record, Bucket.AUTH_ROLES)));
         var enabled = backend.get(Bucket.AUTH, ENABLED);
         var revision = backend.get(Bucket.AUTH, REVISION);
-        table.state = table.now()
+        table.state = table.current()
                 .at(
                         enabled != null && enabled.length == 1 && enabled[0] == 1,
                         revision == null ? AuthState.EMPTY.revision() : RecordCodec.uint64(revision));
         return table;
     }
 
-    AuthState now() {
+    AuthState current() {
         return state;
     }
 
-    void switchTo(boolean on) {
+    void setEnabled(boolean on) {
         backend.put(Bucket.AUTH, ENABLED, new byte[] {(byte) (on ? 1 : 0)});
-        var next = now().at(on, now().revision());
+        var next = current().at(on, current().revision());
         if (on) state = next;
-        else advanceTo(next);
+        else publishNextRevision(next);
     }
 
     void put(User user) {
-        advanceTo(write(state, user));
+        publishNextRevision(write(state, user));
     }
 
     void removeUser(String name) {
-        backend.delete(Bucket.AUTH_USERS, RecordCodec.ascii(name));
-        advanceTo(state.withUser(name, null));
+        backend.delete(Bucket.AUTH_USERS, RecordCodec.utf8(name));
+        publishNextRevision(state.withUser(name, null));
     }
 
     void put(Role role) {
         backend.put(Bucket.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
-        advanceTo(state.withRole(role.getName().toStringUtf8(), role));
+        publishNextRevision(state.withRole(role.getName().toStringUtf8(), role));
     }
 
     /** @param changed those who had it, without it */
     void removeRole(String name, List<User> changed) {
-        backend.delete(Bucket.AUTH_ROLES, RecordCodec.ascii(name));
+        backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
         var next = state.withRole(name, null);
         for (var user : changed) next = write(next, user);
-        advanceTo(next);
+        publishNextRevision(next);
     }
 
     private AuthState write(AuthState before, User user) {
@@ -78,7 +78,7 @@ final class AuthTable {
     }
 
     /** Publishes the state under the next auth revision. */
-    private void advanceTo(AuthState next) {
+    private void publishNextRevision(AuthState next) {
         backend.put(Bucket.AUTH, REVISION, RecordCodec.uint64(next.revision() + 1));
         state = next.at(next.enabled(), next.revision() + 1);
     }

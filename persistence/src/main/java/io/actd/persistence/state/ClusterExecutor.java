@@ -21,33 +21,33 @@ import org.jspecify.annotations.Nullable;
 final class ClusterExecutor {
     private final ClusterTable cluster;
     private final ResponseHeaders headers;
-    private final int ownMaxLearners;
+    private final int localMaxLearners;
 
-    /** @param ownMaxLearners the limit for conf changes that do not carry one */
-    ClusterExecutor(ClusterTable cluster, ResponseHeaders headers, int ownMaxLearners) {
+    /** @param localMaxLearners the limit for conf changes that do not carry one */
+    ClusterExecutor(ClusterTable cluster, ResponseHeaders headers, int localMaxLearners) {
         this.cluster = cluster;
         this.headers = headers;
-        this.ownMaxLearners = ownMaxLearners;
+        this.localMaxLearners = localMaxLearners;
     }
 
     /** A refused change leaves everything as it was, on all members alike. */
     CommandResult change(ConfChange change) {
-        var later = change.getUnknownFields().asMap().keySet();
-        if (!later.isEmpty()) throw unknown("a conf change with the fields " + later);
+        var unknownFields = change.getUnknownFields().asMap().keySet();
+        if (!unknownFields.isEmpty()) throw unknown("a conf change with the fields " + unknownFields);
         long id = change.getNodeId();
-        if (cluster.wasRemoved(id)) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND); // spec H-7, M-8
-        var present = cluster.find(id);
+        if (cluster.wasRemoved(id)) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND); // spec H-7, M-8
+        var existing = cluster.find(id);
         return switch (change.getType()) {
-            case AddNode -> context(change).promote() ? promote(present) : add(present, context(change), false);
+            case AddNode -> context(change).promote() ? promote(existing) : add(existing, context(change), false);
             case AddLearnerNode ->
                 context(change).replaces() == 0
-                        ? add(present, context(change), true)
-                        : replace(present, context(change));
+                        ? add(existing, context(change), true)
+                        : replace(existing, context(change));
             case UpdateNode ->
                 context(change).disk() == 0
-                        ? update(present, context(change))
-                        : bind(present, context(change).disk());
-            case RemoveNode -> remove(present);
+                        ? update(existing, context(change))
+                        : bind(existing, context(change).disk());
+            case RemoveNode -> remove(existing);
         };
     }
 
@@ -57,14 +57,14 @@ final class ClusterExecutor {
     }
 
     CommandResult publish(long memberId, Attributes attributes) {
-        var present = cluster.find(memberId);
-        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND); // removed meanwhile
-        cluster.put(present.toBuilder()
+        var existing = cluster.find(memberId);
+        if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND); // removed meanwhile
+        cluster.put(existing.toBuilder()
                 .setName(attributes.getName())
                 .clearClientURLs()
                 .addAllClientURLs(attributes.getClientUrlsList())
                 .build());
-        return CommandResult.answered(list());
+        return CommandResult.success(list());
     }
 
     CommandResult setVersion(ClusterVersionSetRequest request) {
@@ -73,7 +73,7 @@ final class ClusterExecutor {
 
     CommandResult setVersion(String version) {
         cluster.setVersion(ServerVersion.parse(version));
-        return CommandResult.answered(list());
+        return CommandResult.success(list());
     }
 
     CommandResult setDowngrade(DowngradeInfoSetRequest request) {
@@ -81,7 +81,7 @@ final class ClusterExecutor {
                 .setEnabled(request.getEnabled())
                 .setTargetVersion(request.getVer())
                 .build());
-        return CommandResult.answered(list());
+        return CommandResult.success(list());
     }
 
     /** The failure that ends this server when it does not know a change: it must not apply only part of the log. */
@@ -89,36 +89,39 @@ final class ClusterExecutor {
         return cluster.unknown(what);
     }
 
-    private CommandResult add(@Nullable Member present, MemberJson.Context context, boolean learner) {
-        if (present != null) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
+    private CommandResult add(@Nullable Member existing, MemberJson.Context context, boolean learner) {
+        if (existing != null) return CommandResult.failure(EtcdError.MEMBER_EXISTS);
         var member = context.member().toBuilder().setIsLearner(learner).build();
-        if (urlTaken(member)) return CommandResult.refused(EtcdError.PEER_URL_EXISTS); // spec M-4
-        int maxLearners = cluster.allows(Feature.LIMITS_IN_LOG) ? Math.max(1, context.maxLearners()) : ownMaxLearners;
-        if (learner && cluster.plainLearners() >= maxLearners) {
-            return CommandResult.refused(EtcdError.TOO_MANY_LEARNERS); // spec M-5
+        if (hasPeerUrlConflict(member)) return CommandResult.failure(EtcdError.PEER_URL_EXISTS); // spec M-4
+        int maxLearners = cluster.allows(Feature.LIMITS_IN_LOG) ? Math.max(1, context.maxLearners()) : localMaxLearners;
+        if (learner && cluster.regularLearnerCount() >= maxLearners) {
+            return CommandResult.failure(EtcdError.TOO_MANY_LEARNERS); // spec M-5
         }
         var before = cluster.membership();
         cluster.put(
                 member,
-                cluster.allows(Feature.LOST_DISKS_REPLACED) ? MemberRegistration.AWAITED : MemberRegistration.PLAIN);
+                cluster.allows(Feature.LOST_DISKS_REPLACED)
+                        ? MemberRegistration.AWAITING_DISK
+                        : MemberRegistration.DEFAULT);
         return changedSince(before);
     }
 
     /** Binds a member to its first disk; later disks must replace the member. */
-    private CommandResult bind(@Nullable Member present, long disk) {
-        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
-        if (!cluster.seatOf(present.getID()).isAwaited()) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
+    private CommandResult bind(@Nullable Member existing, long disk) {
+        if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
+        if (!cluster.registrationOf(existing.getID()).isAwaitingDisk())
+            return CommandResult.failure(EtcdError.MEMBER_EXISTS);
         var before = cluster.membership();
-        cluster.put(present, new MemberRegistration(disk, false));
+        cluster.put(existing, new MemberRegistration(disk, false));
         return changedSince(before);
     }
 
-    private CommandResult promote(@Nullable Member present) {
-        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
-        if (!present.getIsLearner()) return CommandResult.refused(EtcdError.MEMBER_NOT_LEARNER); // spec M-10
+    private CommandResult promote(@Nullable Member existing) {
+        if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
+        if (!existing.getIsLearner()) return CommandResult.failure(EtcdError.MEMBER_NOT_LEARNER); // spec M-10
         var before = cluster.membership();
-        var disk = cluster.seatOf(present.getID()).disk();
-        cluster.put(present.toBuilder().setIsLearner(false).build(), new MemberRegistration(disk, false));
+        var disk = cluster.registrationOf(existing.getID()).disk();
+        cluster.put(existing.toBuilder().setIsLearner(false).build(), new MemberRegistration(disk, false));
         return changedSince(before);
     }
 
@@ -126,46 +129,48 @@ final class ClusterExecutor {
      * Replaces a lost member. Only one replacement may be under way, because each costs a vote until the new member has caught
      * up.
      */
-    private CommandResult replace(@Nullable Member present, MemberJson.Context context) {
-        if (present != null) return CommandResult.refused(EtcdError.MEMBER_EXISTS);
+    private CommandResult replace(@Nullable Member existing, MemberJson.Context context) {
+        if (existing != null) return CommandResult.failure(EtcdError.MEMBER_EXISTS);
         var lost = cluster.find(context.replaces());
-        if (lost == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
-        boolean toVote = !lost.getIsLearner() || cluster.isToVote(lost.getID());
+        if (lost == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
+        boolean autoPromote = !lost.getIsLearner() || cluster.isAutoPromote(lost.getID());
         long lostId = lost.getID();
-        boolean another =
-                cluster.all().stream().anyMatch(member -> member.getID() != lostId && cluster.isToVote(member.getID()));
-        if (another) return CommandResult.refused(EtcdError.TOO_MANY_LEARNERS);
+        boolean another = cluster.all().stream()
+                .anyMatch(member -> member.getID() != lostId && cluster.isAutoPromote(member.getID()));
+        if (another) return CommandResult.failure(EtcdError.TOO_MANY_LEARNERS);
         var before = cluster.membership();
-        var heir = context.member();
+        var replacement = context.member();
         cluster.replace(
-                lostId, heir.toBuilder().setIsLearner(true).build(), new MemberRegistration(heir.getID(), toVote));
+                lostId,
+                replacement.toBuilder().setIsLearner(true).build(),
+                new MemberRegistration(replacement.getID(), autoPromote));
         return changedSince(before);
     }
 
     /** Only the peer URLs (spec M-9). */
-    private CommandResult update(@Nullable Member present, MemberJson.Context context) {
-        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
-        if (urlTaken(context.member())) return CommandResult.refused(EtcdError.PEER_URL_EXISTS);
-        cluster.put(present.toBuilder()
+    private CommandResult update(@Nullable Member existing, MemberJson.Context context) {
+        if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
+        if (hasPeerUrlConflict(context.member())) return CommandResult.failure(EtcdError.PEER_URL_EXISTS);
+        cluster.put(existing.toBuilder()
                 .clearPeerURLs()
                 .addAllPeerURLs(context.member().getPeerURLsList())
                 .build());
-        return CommandResult.answered(list());
+        return CommandResult.success(list());
     }
 
-    private CommandResult remove(@Nullable Member present) {
-        if (present == null) return CommandResult.refused(EtcdError.MEMBER_NOT_FOUND);
+    private CommandResult remove(@Nullable Member existing) {
+        if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
         var before = cluster.membership();
-        cluster.remove(present.getID());
+        cluster.remove(existing.getID());
         return changedSince(before);
     }
 
     private CommandResult changedSince(Membership before) {
         var now = cluster.membership();
-        return CommandResult.answered(list()).with(now.equals(before) ? null : now);
+        return CommandResult.success(list()).with(now.equals(before) ? null : now);
     }
 
-    private boolean urlTaken(Member candidate) {
+    private boolean hasPeerUrlConflict(Member candidate) {
         Collection<String> urls = candidate.getPeerURLsList();
         for (Member other : cluster.all()) {
             if (other.getID() == candidate.getID()) continue;

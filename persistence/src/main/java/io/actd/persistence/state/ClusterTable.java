@@ -20,52 +20,52 @@ import org.jspecify.annotations.Nullable;
  * them (spec FM-68, FM-72, FM-73). Changed by the writer thread, readable from any.
  */
 final class ClusterTable implements MembershipView {
-    static final byte[] CLUSTER_VERSION = RecordCodec.ascii("clusterVersion");
-    static final byte[] DOWNGRADE = RecordCodec.ascii("downgrade");
-    private static final byte[] CONF_STATE = RecordCodec.ascii("confState");
-    private static final byte[] REMOVED = RecordCodec.ascii("removed");
+    static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
+    static final byte[] DOWNGRADE = RecordCodec.utf8("downgrade");
+    private static final byte[] CONF_STATE = RecordCodec.utf8("confState");
+    private static final byte[] REMOVED = RecordCodec.utf8("removed");
     private static final ServerVersion FIRST_WITH_STORAGE_VERSION = new ServerVersion(3, 6);
-    static final byte[] STORAGE_VERSION = RecordCodec.ascii("storageVersion");
+    static final byte[] STORAGE_VERSION = RecordCodec.utf8("storageVersion");
 
     private final BufferedBackend backend;
-    private final ServerVersion own;
+    private final ServerVersion serverVersion;
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
     /** Ascending by id, replaced as a whole. */
     private volatile List<Member> members = List.of();
 
     /** The seats of members that have one; replaced as a whole. */
-    private volatile Map<Long, MemberRegistration> seats = Map.of();
+    private volatile Map<Long, MemberRegistration> registrations = Map.of();
 
     private volatile Membership membership = Membership.EMPTY;
     private volatile @Nullable ServerVersion version;
     private volatile @Nullable String storageVersion;
     private volatile DowngradeInfo downgradeInfo = DowngradeInfo.getDefaultInstance();
 
-    private ClusterTable(BufferedBackend backend, ServerVersion own) {
+    private ClusterTable(BufferedBackend backend, ServerVersion serverVersion) {
         this.backend = backend;
-        this.own = own;
+        this.serverVersion = serverVersion;
     }
 
     /**
-     * @param own what this server speaks
+     * @param serverVersion what this server speaks
      * @throws IllegalStateException if the cluster speaks a later version
      */
-    static ClusterTable load(BufferedBackend backend, ServerVersion own) {
-        var table = new ClusterTable(backend, own);
+    static ClusterTable load(BufferedBackend backend, ServerVersion serverVersion) {
+        var table = new ClusterTable(backend, serverVersion);
         var members = new ArrayList<Member>();
-        RecordCodec.each(backend, Bucket.MEMBERS, (key, value) -> {
+        RecordCodec.forEach(backend, Bucket.MEMBERS, (key, value) -> {
             var member = MemberJson.member(value);
             members.add(member);
-            table.seat(member.getID(), MemberJson.seat(value));
+            table.setRegistration(member.getID(), MemberJson.registration(value));
         });
         table.replace(members);
-        RecordCodec.each(
+        RecordCodec.forEach(
                 backend,
                 Bucket.MEMBERS_REMOVED,
                 (key, value) -> table.removed.add(Long.parseUnsignedLong(RecordCodec.text(key), 16)));
-        var version = table.textRow(Bucket.CLUSTER, CLUSTER_VERSION);
-        if (version != null) table.version = table.understood(ServerVersion.parse(version));
-        table.storageVersion = table.textRow(Bucket.META, STORAGE_VERSION);
+        var version = table.readText(Bucket.CLUSTER, CLUSTER_VERSION);
+        if (version != null) table.version = table.requireSupported(ServerVersion.parse(version));
+        table.storageVersion = table.readText(Bucket.META, STORAGE_VERSION);
         var downgrade = backend.get(Bucket.CLUSTER, DOWNGRADE);
         if (downgrade != null) table.downgradeInfo = MemberJson.downgrade(downgrade);
         return table;
@@ -92,33 +92,33 @@ final class ClusterTable implements MembershipView {
     @Override
     public Map<Long, Long> disks() {
         var disks = new HashMap<Long, Long>();
-        seats.forEach((id, seat) -> {
-            if (seat.disk() != null) disks.put(id, seat.disk());
+        registrations.forEach((id, setRegistration) -> {
+            if (setRegistration.disk() != null) disks.put(id, setRegistration.disk());
         });
         return disks;
     }
 
     @Override
-    public boolean isToVote(long memberId) {
-        return seatOf(memberId).toVote();
+    public boolean isAutoPromote(long memberId) {
+        return registrationOf(memberId).autoPromote();
     }
 
-    MemberRegistration seatOf(long memberId) {
-        return seats.getOrDefault(memberId, MemberRegistration.PLAIN);
+    MemberRegistration registrationOf(long memberId) {
+        return registrations.getOrDefault(memberId, MemberRegistration.DEFAULT);
     }
 
     /** How many learners there are, without those that replace a lost member and become voters. */
-    long plainLearners() {
+    long regularLearnerCount() {
         return members.stream()
-                .filter(member -> member.getIsLearner() && !isToVote(member.getID()))
+                .filter(member -> member.getIsLearner() && !isAutoPromote(member.getID()))
                 .count();
     }
 
-    private void seat(long memberId, MemberRegistration seat) {
-        var changed = new HashMap<>(seats);
-        if (seat.equals(MemberRegistration.PLAIN)) changed.remove(memberId);
-        else changed.put(memberId, seat);
-        seats = Map.copyOf(changed);
+    private void setRegistration(long memberId, MemberRegistration setRegistration) {
+        var changed = new HashMap<>(registrations);
+        if (setRegistration.equals(MemberRegistration.DEFAULT)) changed.remove(memberId);
+        else changed.put(memberId, setRegistration);
+        registrations = Map.copyOf(changed);
     }
 
     @Override
@@ -142,18 +142,18 @@ final class ClusterTable implements MembershipView {
 
     /** Adds a member, or replaces the one of that id. */
     void put(Member member) {
-        put(member, seatOf(member.getID()));
+        put(member, registrationOf(member.getID()));
     }
 
     /** The same, in this seat. */
-    void put(Member member, MemberRegistration seat) {
-        put(member, seat, member.getID());
+    void put(Member member, MemberRegistration setRegistration) {
+        put(member, setRegistration, member.getID());
     }
 
-    private void put(Member member, MemberRegistration seat, long insteadOf) {
-        seat(member.getID(), seat);
-        backend.put(Bucket.MEMBERS, RecordCodec.hex(member.getID()), MemberJson.member(member, seat));
-        var others = without(insteadOf);
+    private void put(Member member, MemberRegistration setRegistration, long replacedId) {
+        setRegistration(member.getID(), setRegistration);
+        backend.put(Bucket.MEMBERS, RecordCodec.hex(member.getID()), MemberJson.member(member, setRegistration));
+        var others = without(replacedId);
         others.add(member);
         replaceAndStore(others);
     }
@@ -165,33 +165,33 @@ final class ClusterTable implements MembershipView {
     }
 
     /** Removes one member and adds another. {@link #all} has exactly one of the two at all times. */
-    void replace(long memberId, Member successor, MemberRegistration seat) {
+    void replace(long memberId, Member successor, MemberRegistration setRegistration) {
         markRemoved(memberId);
-        put(successor, seat, memberId);
+        put(successor, setRegistration, memberId);
     }
 
     private void markRemoved(long memberId) {
         backend.delete(Bucket.MEMBERS, RecordCodec.hex(memberId));
         backend.put(Bucket.MEMBERS_REMOVED, RecordCodec.hex(memberId), REMOVED);
         removed.add(memberId);
-        seat(memberId, MemberRegistration.PLAIN);
+        setRegistration(memberId, MemberRegistration.DEFAULT);
     }
 
     /**
      * @throws IllegalStateException if this server does not know that version and must not apply what follows in the log
      */
     void setVersion(ServerVersion decided) {
-        version = understood(decided);
-        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, RecordCodec.ascii(decided.toString()));
+        version = requireSupported(decided);
+        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, RecordCodec.utf8(decided.toString()));
         storeStorageVersion();
     }
 
     /** The storage version is that of the cluster, from 3.6 on (spec FM-68). */
     private void storeStorageVersion() {
-        var told = clusterVersion();
-        if (told != null && ServerVersion.parse(told).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
-            storageVersion = told;
-            backend.put(Bucket.META, STORAGE_VERSION, RecordCodec.ascii(told));
+        var reported = clusterVersion();
+        if (reported != null && ServerVersion.parse(reported).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
+            storageVersion = reported;
+            backend.put(Bucket.META, STORAGE_VERSION, RecordCodec.utf8(reported));
         } else if (storageVersion != null) {
             storageVersion = null;
             backend.delete(Bucket.META, STORAGE_VERSION);
@@ -205,10 +205,10 @@ final class ClusterTable implements MembershipView {
     }
 
     /** Spec OP-53. */
-    private ServerVersion understood(ServerVersion decided) {
-        if (own.compareTo(decided) >= 0) return decided;
+    private ServerVersion requireSupported(ServerVersion decided) {
+        if (serverVersion.compareTo(decided) >= 0) return decided;
         throw new IllegalStateException("invalid downgrade; server version is lower than determined cluster version: "
-                + own + " < " + decided + "; " + remedy(decided));
+                + serverVersion + " < " + decided + "; " + remedy(decided));
     }
 
     private static String remedy(ServerVersion needed) {
@@ -219,11 +219,11 @@ final class ClusterTable implements MembershipView {
     /** For an entry that this server can not apply. */
     IllegalStateException unknown(String what) {
         var needed = version;
-        return new IllegalStateException("the log holds " + what + ", which this server, " + own + ", does not know; "
-                + (needed == null ? "start this member with a later release" : remedy(needed)));
+        return new IllegalStateException("the log holds " + what + ", which this server, " + serverVersion
+                + ", does not know; " + (needed == null ? "start this member with a later release" : remedy(needed)));
     }
 
-    private @Nullable String textRow(Bucket bucket, byte[] key) {
+    private @Nullable String readText(Bucket bucket, byte[] key) {
         var value = backend.get(bucket, key);
         return value == null ? null : RecordCodec.text(value);
     }
@@ -243,6 +243,6 @@ final class ClusterTable implements MembershipView {
     private void replace(List<Member> changed) {
         changed.sort(Comparator.comparing(Member::getID, Long::compareUnsigned));
         members = List.copyOf(changed);
-        membership = ConsistentIndexReader.membership(changed, seats);
+        membership = ConsistentIndexReader.membership(changed, registrations);
     }
 }

@@ -36,7 +36,7 @@ public final class Command implements Payload {
     }
 
     /** The header of a command that a member proposes by itself, with all rights (spec A-27). */
-    public static RequestHeader.Builder byMember(long requestId) {
+    public static RequestHeader.Builder internalHeader(long requestId) {
         return RequestHeader.newBuilder()
                 .setID(requestId)
                 .setUsername(AuthInfo.MEMBER.user())

@@ -20,8 +20,8 @@ final class CommandExecutor {
     private final TxnExecutor txns;
     private final LeaseExecutor leases;
     private final ClusterExecutor cluster;
-    private final LeaseView leaseBook;
-    private final AuthTable rights;
+    private final LeaseView leaseView;
+    private final AuthTable authTable;
     private final AuthExecutor auth;
     private final ResponseHeaders headers;
 
@@ -31,15 +31,15 @@ final class CommandExecutor {
             AlarmTable alarms,
             ClusterTable members,
             ClusterExecutor cluster,
-            AuthTable rights,
+            AuthTable authTable,
             AuthExecutor auth,
             ResponseHeaders headers,
             long minLeaseTtlSeconds) {
         this.store = store;
         this.alarms = alarms;
         this.cluster = cluster;
-        this.leaseBook = leases;
-        this.rights = rights;
+        this.leaseView = leases;
+        this.authTable = authTable;
         this.auth = auth;
         this.headers = headers;
         this.kv = new KvExecutor(store, leases, headers);
@@ -54,10 +54,10 @@ final class CommandExecutor {
     /** @throws IllegalStateException if this server does not know the command, or not all of it */
     CommandResult execute(InternalRaftRequest command) {
         if (!command.getUnknownFields().asMap().isEmpty()) throw unknown(command);
-        var forbidden = alarms.refusal(command);
-        if (forbidden == null && rights.now().enabled())
+        var forbidden = alarms.check(command);
+        if (forbidden == null && authTable.current().enabled())
             forbidden = checks(command.getHeader()).check(command);
-        if (forbidden != null) return CommandResult.refused(forbidden);
+        if (forbidden != null) return CommandResult.failure(forbidden);
         if (command.hasPut()) return kv.put(command.getPut());
         if (command.hasTxn()) return txns.write(command.getTxn());
         if (command.hasDeleteRange()) return kv.deleteRange(command.getDeleteRange());
@@ -72,21 +72,21 @@ final class CommandExecutor {
         if (command.hasClusterVersionSet()) return cluster.setVersion(command.getClusterVersionSet());
         if (command.hasDowngradeInfoSet()) return cluster.setDowngrade(command.getDowngradeInfoSet());
         // Only very old versions of etcd put a read into the log. No client of actd waits for its key-values.
-        if (command.hasRange()) return CommandResult.answered(RangeResponse.getDefaultInstance());
-        var done = auth.execute(command);
-        if (done == null) throw unknown(command);
-        return done;
+        if (command.hasRange()) return CommandResult.success(RangeResponse.getDefaultInstance());
+        var result = auth.execute(command);
+        if (result == null) throw unknown(command);
+        return result;
     }
 
     private AuthChecks checks(RequestHeader header) {
-        var who = new AuthInfo(header.getUsername(), header.getAuthRevision());
-        return new AuthChecks(rights.now(), who, leaseBook);
+        var caller = new AuthInfo(header.getUsername(), header.getAuthRevision());
+        return new AuthChecks(authTable.current(), caller, leaseView);
     }
 
     Outcome range(RangeRequest request) {
         var range = KeyRange.of(request.getKey(), request.getRangeEnd());
         var result = store.range(range, request.getRevision(), RangeAssembler.fetchLimit(request));
-        if (result.refusal() != null) return Outcome.failure(result.refusal());
+        if (result.error() != null) return Outcome.failure(result.error());
         return Outcome.success(RangeAssembler.assemble(request, result)
                 .setHeader(headers.at(result.storeRevision()))
                 .build());
@@ -95,9 +95,9 @@ final class CommandExecutor {
     /** As {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not available. */
     DeferredResponse deferredRange(RangeRequest request) {
         long revision = store.revision();
-        var refusal = store.refusalAt(request.getRevision());
-        if (refusal != null) throw new RequestException(refusal);
-        store.operations().read(1);
+        var error = store.checkRevision(request.getRevision());
+        if (error != null) throw new RequestException(error);
+        store.operations().recordRead(1);
         var reads = new DeferredResponse.Builder();
         reads.add(Read.of(request, ReadRevision.of(revision)));
         long header = Math.max(revision, request.getRevision());

@@ -20,11 +20,11 @@ final class CommandOp {
         if (command.hasClusterMemberAttrSet()) return "ClusterMemberAttrSet";
         if (command.hasClusterVersionSet()) return "ClusterVersionSet";
         if (command.hasDowngradeInfoSet()) return "DowngradeInfoSet";
-        return about(command);
+        return authOpName(command);
     }
 
     /** Commands about users are called as their fields are, {@code auth_user_add} for example {@code AuthUserAdd}. */
-    private static String about(InternalRaftRequest command) {
+    private static String authOpName(InternalRaftRequest command) {
         for (var field : command.getAllFields().keySet()) {
             if (!field.getName().startsWith("auth")) continue;
             return Arrays.stream(field.getName().split("_"))

@@ -18,15 +18,15 @@ record CommandResult(
         @Nullable Membership membership,
         boolean compacted) {
 
-    static CommandResult refused(EtcdError refusal) {
-        return new CommandResult(Outcome.failure(refusal), null, null, List.of(), null, false);
+    static CommandResult failure(EtcdError error) {
+        return new CommandResult(Outcome.failure(error), null, null, List.of(), null, false);
     }
 
-    static CommandResult answered(Message response) {
-        return wrote(response, null);
+    static CommandResult success(Message response) {
+        return success(response, null);
     }
 
-    static CommandResult wrote(Message response, @Nullable RevisionEvents events) {
+    static CommandResult success(Message response, @Nullable RevisionEvents events) {
         return new CommandResult(Outcome.success(response), null, events, List.of(), null, false);
     }
 
@@ -52,7 +52,7 @@ record CommandResult(
         return new CommandResult(outcome, deferred, events, leaseChanges, membership, true);
     }
 
-    ApplyResult by(long requestId, String op) {
+    ApplyResult toApplyResult(long requestId, String op) {
         return new ApplyResult(
                 requestId, requestId == 0 ? null : outcome, deferred, events, leaseChanges, membership, compacted, op);
     }

@@ -9,7 +9,7 @@ import io.actd.protocol.mvcc.KeyValue;
 final class CompareEvaluator {
     private CompareEvaluator() {}
 
-    static boolean hold(TxnReadView view, Iterable<Compare> compares) {
+    static boolean allHold(TxnReadView view, Iterable<Compare> compares) {
         for (Compare compare : compares) {
             if (!holds(view, compare)) return false;
         }
@@ -18,11 +18,11 @@ final class CompareEvaluator {
 
     private static boolean holds(TxnReadView view, Compare compare) {
         if (compare.getRangeEnd().isEmpty()) {
-            var pair = view.get(compare.getKey());
-            return pair == null ? holdsForMissing(compare) : holds(compare, pair);
+            var kv = view.get(compare.getKey());
+            return kv == null ? holdsForMissing(compare) : holds(compare, kv);
         }
         var range = KeyRange.of(compare.getKey(), compare.getRangeEnd());
-        return view.allMatch(range, pair -> holds(compare, pair), holdsForMissing(compare));
+        return view.allMatch(range, kv -> holds(compare, kv), holdsForMissing(compare));
     }
 
     /** A missing key has zeros, but no value: nothing is true about it, not even NOT_EQUAL (spec TX-14). */
@@ -30,16 +30,16 @@ final class CompareEvaluator {
         return compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
     }
 
-    private static boolean holds(Compare compare, KeyValue pair) {
+    private static boolean holds(Compare compare, KeyValue kv) {
         // A union member that does not belong to the target reads as 0 (spec TX-16).
         int order =
                 switch (compare.getTarget()) {
-                    case VERSION -> Long.compare(pair.getVersion(), compare.getVersion());
-                    case CREATE -> Long.compare(pair.getCreateRevision(), compare.getCreateRevision());
-                    case MOD -> Long.compare(pair.getModRevision(), compare.getModRevision());
-                    case LEASE -> Long.compare(pair.getLease(), compare.getLease());
+                    case VERSION -> Long.compare(kv.getVersion(), compare.getVersion());
+                    case CREATE -> Long.compare(kv.getCreateRevision(), compare.getCreateRevision());
+                    case MOD -> Long.compare(kv.getModRevision(), compare.getModRevision());
+                    case LEASE -> Long.compare(kv.getLease(), compare.getLease());
                     case VALUE ->
-                        ByteString.unsignedLexicographicalComparator().compare(pair.getValue(), compare.getValue());
+                        ByteString.unsignedLexicographicalComparator().compare(kv.getValue(), compare.getValue());
                     case UNRECOGNIZED -> 0;
                 };
         return switch (compare.getResult()) {

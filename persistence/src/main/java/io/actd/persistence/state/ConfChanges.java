@@ -31,11 +31,11 @@ public final class ConfChanges {
     /**
      * Removes the member whose disk was lost and adds another one in its place, in one step.
      *
-     * @param heir a learner with the name and the peer URLs of the lost member; its id is the identity of its disk
+     * @param replacement a learner with the name and the peer URLs of the lost member; its id is the identity of its disk
      */
-    public static byte[] replace(long requestId, long lost, Member heir) {
-        var context = new MemberJson.Context(heir, false, 0, lost, 0);
-        return encode(requestId, ConfChange.Type.AddLearnerNode, heir.getID(), MemberJson.context(context));
+    public static byte[] replace(long requestId, long lost, Member replacement) {
+        var context = new MemberJson.Context(replacement, false, 0, lost, 0);
+        return encode(requestId, ConfChange.Type.AddLearnerNode, replacement.getID(), MemberJson.context(context));
     }
 
     /** Names the first disk of a member that was added; only from then on does it take part. */

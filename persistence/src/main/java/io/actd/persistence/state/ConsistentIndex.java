@@ -5,8 +5,8 @@ import io.actd.persistence.backend.BufferedBackend;
 
 /** How far the log is applied: the rows of bucket meta that every flush carries (spec FM-68). */
 final class ConsistentIndex {
-    static final byte[] CONSISTENT_INDEX = RecordCodec.ascii("consistent_index");
-    static final byte[] TERM = RecordCodec.ascii("term");
+    static final byte[] CONSISTENT_INDEX = RecordCodec.utf8("consistent_index");
+    static final byte[] TERM = RecordCodec.utf8("term");
 
     /** [persistent] index of the last applied entry, monotonic; written last, so a reader that sees it sees the effects. */
     private volatile long index;
@@ -14,16 +14,16 @@ final class ConsistentIndex {
     private volatile long term;
 
     /** [volatile] the index the last cut carried; writer thread only. */
-    private long cutIndex;
+    private long flushedIndex;
 
     static ConsistentIndex load(BufferedBackend backend) {
-        var mark = new ConsistentIndex();
+        var loaded = new ConsistentIndex();
         var index = backend.get(Bucket.META, CONSISTENT_INDEX);
         var term = backend.get(Bucket.META, TERM);
-        if (term != null) mark.term = RecordCodec.uint64(term);
-        if (index != null) mark.index = RecordCodec.uint64(index);
-        mark.cutIndex = mark.index;
-        return mark;
+        if (term != null) loaded.term = RecordCodec.uint64(term);
+        if (index != null) loaded.index = RecordCodec.uint64(index);
+        loaded.flushedIndex = loaded.index;
+        return loaded;
     }
 
     long index() {
@@ -34,17 +34,17 @@ final class ConsistentIndex {
         return term;
     }
 
-    void moveTo(long newIndex, long newTerm) {
+    void advanceTo(long newIndex, long newTerm) {
         term = newTerm;
         index = newIndex;
     }
 
     /** Puts the rows behind everything applied so far; false if nothing was applied since the last cut. */
-    boolean cut(BufferedBackend backend) {
-        if (index == cutIndex) return false;
+    boolean writeIfAdvanced(BufferedBackend backend) {
+        if (index == flushedIndex) return false;
         backend.put(Bucket.META, CONSISTENT_INDEX, RecordCodec.uint64(index));
         backend.put(Bucket.META, TERM, RecordCodec.uint64(term));
-        cutIndex = index;
+        flushedIndex = index;
         return true;
     }
 }

@@ -31,15 +31,15 @@ public final class ConsistentIndexReader {
     public static SnapshotMetadata of(Backend.View view) {
         var entry = entry(get(view, ConsistentIndex.CONSISTENT_INDEX), get(view, ConsistentIndex.TERM));
         var members = new ArrayList<Member>();
-        var seats = new HashMap<Long, MemberRegistration>();
-        try (var rows = view.scan(Bucket.MEMBERS, FIRST, null)) {
-            while (rows.next()) {
-                var member = MemberJson.member(rows.value());
+        var registrations = new HashMap<Long, MemberRegistration>();
+        try (var records = view.scan(Bucket.MEMBERS, FIRST, null)) {
+            while (records.next()) {
+                var member = MemberJson.member(records.value());
                 members.add(member);
-                seats.put(member.getID(), MemberJson.seat(rows.value()));
+                registrations.put(member.getID(), MemberJson.registration(records.value()));
             }
         }
-        return new SnapshotMetadata(entry.index(), entry.term(), membership(members, seats));
+        return new SnapshotMetadata(entry.index(), entry.term(), membership(members, registrations));
     }
 
     /** True for the row with the applied index (spec FM-68). */
@@ -47,21 +47,22 @@ public final class ConsistentIndexReader {
         return bucket == Bucket.META && Arrays.equals(key, ConsistentIndex.CONSISTENT_INDEX);
     }
 
-    /** @param seats of members that have one, by their ids */
-    static Membership membership(Collection<Member> members, Map<Long, MemberRegistration> seats) {
+    /** @param registrations of members that have one, by their ids */
+    static Membership membership(Collection<Member> members, Map<Long, MemberRegistration> registrations) {
         var voters = new TreeSet<Long>();
         var learners = new TreeSet<Long>();
         for (Member member : members) {
-            boolean votes =
-                    seats.getOrDefault(member.getID(), MemberRegistration.PLAIN).votes(member);
-            (votes ? voters : learners).add(member.getID());
+            boolean isVoter = registrations
+                    .getOrDefault(member.getID(), MemberRegistration.DEFAULT)
+                    .isVoter(member);
+            (isVoter ? voters : learners).add(member.getID());
         }
         return Membership.of(voters, learners);
     }
 
     private static byte @Nullable [] get(Backend.View view, byte[] key) {
-        try (var rows = view.scan(Bucket.META, key, null)) {
-            return rows.next() && Arrays.equals(rows.key(), key) ? rows.value() : null;
+        try (var records = view.scan(Bucket.META, key, null)) {
+            return records.next() && Arrays.equals(records.key(), key) ? records.value() : null;
         }
     }
 

@@ -9,44 +9,44 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Always the present members, also after another store was installed, so callers may keep this object. */
-record CurrentMembershipView(Supplier<MembershipView> now) implements MembershipView {
+record CurrentMembershipView(Supplier<MembershipView> current) implements MembershipView {
     @Override
     public List<Member> all() {
-        return now.get().all();
+        return current.get().all();
     }
 
     @Override
     public @Nullable Member find(long memberId) {
-        return now.get().find(memberId);
+        return current.get().find(memberId);
     }
 
     @Override
     public boolean wasRemoved(long memberId) {
-        return now.get().wasRemoved(memberId);
+        return current.get().wasRemoved(memberId);
     }
 
     @Override
     public Map<Long, Long> disks() {
-        return now.get().disks();
+        return current.get().disks();
     }
 
     @Override
-    public boolean isToVote(long memberId) {
-        return now.get().isToVote(memberId);
+    public boolean isAutoPromote(long memberId) {
+        return current.get().isAutoPromote(memberId);
     }
 
     @Override
     public @Nullable ServerVersion version() {
-        return now.get().version();
+        return current.get().version();
     }
 
     @Override
     public @Nullable String storageVersion() {
-        return now.get().storageVersion();
+        return current.get().storageVersion();
     }
 
     @Override
     public DowngradeInfo downgradeInfo() {
-        return now.get().downgradeInfo();
+        return current.get().downgradeInfo();
     }
 }

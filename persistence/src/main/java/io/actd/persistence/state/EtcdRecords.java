@@ -14,7 +14,7 @@ public final class EtcdRecords {
     private EtcdRecords() {}
 
     /** The row of a lease with its whole life before it. */
-    public static void lease(long leaseId, long ttlSeconds, RevisionRecords.Rows store) {
+    public static void lease(long leaseId, long ttlSeconds, RevisionRecords.BucketWriter store) {
         var lease = Lease.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
         store.put(Bucket.LEASE, RecordCodec.uint64(leaseId), lease.toByteArray());
     }
@@ -28,12 +28,12 @@ public final class EtcdRecords {
     public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
         boolean isVersion = bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
         if (!isVersion) return value;
-        try (var rows = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
-            if (rows.next() && Arrays.equals(rows.key(), ClusterTable.DOWNGRADE)) {
-                var downgrade = MemberJson.downgrade(rows.value());
-                if (downgrade.getEnabled()) return RecordCodec.ascii(downgrade.getTargetVersion());
+        try (var records = store.scan(Bucket.CLUSTER, ClusterTable.DOWNGRADE, null)) {
+            if (records.next() && Arrays.equals(records.key(), ClusterTable.DOWNGRADE)) {
+                var downgrade = MemberJson.downgrade(records.value());
+                if (downgrade.getEnabled()) return RecordCodec.utf8(downgrade.getTargetVersion());
             }
         }
-        return RecordCodec.ascii(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
+        return RecordCodec.utf8(ServerVersion.parse(RecordCodec.text(value)).toEtcdVersion());
     }
 }

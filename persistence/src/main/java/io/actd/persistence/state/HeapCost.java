@@ -9,10 +9,10 @@ import io.actd.protocol.api.PutRequest;
 /**
  * An upper estimate of the heap that a command adds to the replicated state when it is applied.
  *
- * @param holder {@link Budget#STATE} or {@link Budget#AUTH}
+ * @param budget {@link Budget#STATE} or {@link Budget#AUTH}
  * @param bytes 0 for a command that adds nothing, such as a delete; these are accepted at any time
  */
-public record HeapCost(Budget holder, long bytes) {
+public record HeapCost(Budget budget, long bytes) {
     /** A lease in the lease table, and in the leader's timers. */
     static final long LEASE_BYTES = 400;
 

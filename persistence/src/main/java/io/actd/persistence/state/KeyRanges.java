@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * lies within a single interval, which a binary search finds. Immutable.
  */
 final class KeyRanges {
-    private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
     private static final class Interval {
         private final byte[] start;
@@ -78,8 +78,8 @@ final class KeyRanges {
 
     /** The end of a range as in spec K-1 to K-3; of a single key the next possible one. */
     private static byte @Nullable [] end(ByteString key, ByteString rangeEnd) {
-        if (rangeEnd.equals(OPEN)) return null;
-        return (rangeEnd.isEmpty() ? key.concat(OPEN) : rangeEnd).toByteArray();
+        if (rangeEnd.equals(OPEN_END)) return null;
+        return (rangeEnd.isEmpty() ? key.concat(OPEN_END) : rangeEnd).toByteArray();
     }
 
     private static boolean reaches(byte @Nullable [] end, byte @Nullable [] other) {

@@ -31,36 +31,36 @@ final class KvExecutor {
     CommandResult put(PutRequest request) {
         // The lease is looked at before the key (spec P-7).
         if (request.getLease() != 0 && !leases.exists(request.getLease())) {
-            return CommandResult.refused(EtcdError.LEASE_NOT_FOUND); // spec P-2
+            return CommandResult.failure(EtcdError.LEASE_NOT_FOUND); // spec P-2
         }
         var txn = store.write();
         var previous = previous(txn, request);
         if (previous == null && (request.getIgnoreValue() || request.getIgnoreLease())) {
-            txn.end();
-            return CommandResult.refused(EtcdError.KEY_NOT_FOUND); // spec P-5, P-6
+            txn.commit();
+            return CommandResult.failure(EtcdError.KEY_NOT_FOUND); // spec P-5, P-6
         }
         var reads = new DeferredResponse.Builder();
         put(txn, request, previous, reads);
-        var events = end(txn, reads);
+        var events = commit(txn, reads);
         var response = PutResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return CommandResult.wrote(response.build(), events).with(reads, store);
+        return CommandResult.success(response.build(), events).with(reads, store);
     }
 
     CommandResult deleteRange(DeleteRangeRequest request) {
         var txn = store.write();
         var reads = new DeferredResponse.Builder();
         var response = deleteRange(txn, request, reads);
-        var events = end(txn, reads);
-        return CommandResult.wrote(
+        var events = commit(txn, reads);
+        return CommandResult.success(
                         response.setHeader(headers.at(store.revision())).build(), events)
                 .with(reads, store);
     }
 
     CommandResult compact(CompactionRequest request) {
-        var refusal = store.compact(request.getRevision());
-        if (refusal != null) return CommandResult.refused(refusal);
+        var error = store.compact(request.getRevision());
+        if (error != null) return CommandResult.failure(error);
         var response = CompactionResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return CommandResult.answered(response.build()).withCompaction();
+        return CommandResult.success(response.build()).withCompaction();
     }
 
     /** A put inside a write whose checks have passed. */
@@ -76,17 +76,17 @@ final class KvExecutor {
         return DeleteRangeResponse.newBuilder().setDeleted(deleted);
     }
 
-    /** As {@link #end(WriteTxn)}, for a write whose response needs these reads. */
-    static @Nullable RevisionEvents end(WriteTxn txn, DeferredResponse.Builder reads) {
+    /** As {@link #commit(WriteTxn)}, for a write whose response needs these reads. */
+    static @Nullable RevisionEvents commit(WriteTxn txn, DeferredResponse.Builder reads) {
         txn.countRanges(reads.count());
-        return end(txn);
+        return commit(txn);
     }
 
     /** Ends a write; null if it changed nothing. */
-    static @Nullable RevisionEvents end(WriteTxn txn) {
-        boolean changed = txn.changed();
+    static @Nullable RevisionEvents commit(WriteTxn txn) {
+        boolean changed = txn.hasChanges();
         var events = txn.events();
-        long revision = txn.end();
+        long revision = txn.commit();
         if (!changed) return null;
         return events.isEmpty() ? RevisionEvents.omitted(revision) : new RevisionEvents(revision, events);
     }

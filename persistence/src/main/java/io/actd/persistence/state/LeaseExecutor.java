@@ -25,42 +25,42 @@ final class LeaseExecutor {
     private final LeaseTable leases;
     private final ResponseHeaders headers;
     private final MembershipView cluster;
-    private final long ownMinTtlSeconds;
+    private final long localMinTtlSeconds;
 
-    /** @param ownMinTtlSeconds the limit for commands that do not carry one */
+    /** @param localMinTtlSeconds the limit for commands that do not carry one */
     LeaseExecutor(
             MvccStore store,
             LeaseTable leases,
             ResponseHeaders headers,
             MembershipView cluster,
-            long ownMinTtlSeconds) {
+            long localMinTtlSeconds) {
         this.store = store;
         this.leases = leases;
         this.headers = headers;
         this.cluster = cluster;
-        this.ownMinTtlSeconds = ownMinTtlSeconds;
+        this.localMinTtlSeconds = localMinTtlSeconds;
     }
 
     /** The proposer chose the id and the life (spec L-2); id 0 means none and can not be granted. */
     CommandResult grant(LeaseGrantRequest request, long requestId) {
         long leaseId = request.getID();
-        if (leaseId == 0) return CommandResult.refused(EtcdError.LEASE_NOT_FOUND);
-        if (request.getTTL() > MAX_TTL_SECONDS) return CommandResult.refused(EtcdError.LEASE_TTL_TOO_LARGE);
-        if (leases.exists(leaseId)) return CommandResult.refused(EtcdError.LEASE_EXISTS);
-        long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : ownMinTtlSeconds, request.getTTL());
+        if (leaseId == 0) return CommandResult.failure(EtcdError.LEASE_NOT_FOUND);
+        if (request.getTTL() > MAX_TTL_SECONDS) return CommandResult.failure(EtcdError.LEASE_TTL_TOO_LARGE);
+        if (leases.exists(leaseId)) return CommandResult.failure(EtcdError.LEASE_EXISTS);
+        long ttlSeconds = Math.max(cluster.allows(Feature.LIMITS_IN_LOG) ? 1 : localMinTtlSeconds, request.getTTL());
         long grantId = cluster.allows(Feature.LEASE_GRANT_IDS) ? requestId : 0;
         leases.grant(leaseId, ttlSeconds, grantId);
         var response = LeaseGrantResponse.newBuilder()
                 .setHeader(headers.at(store.revision()))
                 .setID(leaseId)
                 .setTTL(ttlSeconds);
-        return CommandResult.answered(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
+        return CommandResult.success(response.build()).with(new LeaseChange.Granted(leaseId, ttlSeconds, grantId));
     }
 
     /** Deletes the keys at one revision in ascending order, then the lease (spec L-4, R-10). */
     CommandResult revoke(LeaseRevokeRequest request, List<Long> grantIds) {
         long leaseId = request.getID();
-        if (!exists(leaseId, grantIds, 0)) return CommandResult.refused(EtcdError.LEASE_NOT_FOUND);
+        if (!exists(leaseId, grantIds, 0)) return CommandResult.failure(EtcdError.LEASE_NOT_FOUND);
         var keys = leases.keysOf(leaseId);
         RevisionEvents events = null;
         if (keys.iterator().hasNext()) {
@@ -69,11 +69,11 @@ final class LeaseExecutor {
                 txn.delete(KeyRange.of(key, ByteString.EMPTY));
                 leases.detach(key);
             }
-            events = KvExecutor.end(txn);
+            events = KvExecutor.commit(txn);
         }
         leases.remove(leaseId);
         var response = LeaseRevokeResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return CommandResult.wrote(response.build(), events).with(new LeaseChange.Revoked(leaseId));
+        return CommandResult.success(response.build(), events).with(new LeaseChange.Revoked(leaseId));
     }
 
     /** Unknown leases are passed over: they were revoked while the checkpoint was on its way. */
@@ -87,7 +87,7 @@ final class LeaseExecutor {
             }
         }
         var response = LeaseCheckpointResponse.newBuilder().setHeader(headers.at(store.revision()));
-        return CommandResult.answered(response.build()).with(List.copyOf(changes));
+        return CommandResult.success(response.build()).with(List.copyOf(changes));
     }
 
     /**

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * (spec L-18). Changed by the writer thread, readable from any.
  */
 final class LeaseTable implements LeaseView {
-    private static final class Holder {
+    private static final class LeaseEntry {
         final long leaseId;
         final long ttlSeconds;
         final long grantId;
         volatile long remainingSeconds;
 
-        Holder(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
+        LeaseEntry(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {
             this.leaseId = leaseId;
             this.ttlSeconds = ttlSeconds;
             this.grantId = grantId;
@@ -39,7 +39,7 @@ final class LeaseTable implements LeaseView {
     }
 
     private final BufferedBackend backend;
-    private final ConcurrentMap<Long, Holder> leases = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, LeaseEntry> leases = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
     /** The same as a set of lease IDs, each followed by a key. */
@@ -52,18 +52,19 @@ final class LeaseTable implements LeaseView {
     /** Reads the stored leases; the caller attaches their keys while it loads the pairs. */
     static LeaseTable load(BufferedBackend backend) {
         var table = new LeaseTable(backend);
-        RecordCodec.each(backend, Bucket.LEASE, (key, value) -> {
-            var row = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
+        RecordCodec.forEach(backend, Bucket.LEASE, (key, value) -> {
+            var record = RecordCodec.parse(Lease.parser(), value, Bucket.LEASE);
             table.leases.put(
-                    row.getID(), new Holder(row.getID(), row.getTTL(), row.getRemainingTTL(), row.getGrantId()));
+                    record.getID(),
+                    new LeaseEntry(record.getID(), record.getTTL(), record.getRemainingTTL(), record.getGrantId()));
         });
         return table;
     }
 
     @Override
     public @Nullable LeaseInfo find(long leaseId) {
-        var holder = leases.get(leaseId);
-        return holder == null ? null : holder.info();
+        var lease = leases.get(leaseId);
+        return lease == null ? null : lease.info();
     }
 
     @Override
@@ -74,7 +75,7 @@ final class LeaseTable implements LeaseView {
     @Override
     public List<LeaseInfo> all() {
         var all = new ArrayList<LeaseInfo>();
-        for (Holder holder : leases.values()) all.add(holder.info());
+        for (LeaseEntry lease : leases.values()) all.add(lease.info());
         all.sort(Comparator.comparingLong(LeaseInfo::leaseId));
         return all;
     }
@@ -100,15 +101,15 @@ final class LeaseTable implements LeaseView {
     }
 
     void grant(long leaseId, long ttlSeconds, long grantId) {
-        store(new Holder(leaseId, ttlSeconds, 0, grantId));
+        store(new LeaseEntry(leaseId, ttlSeconds, 0, grantId));
     }
 
     /** Records how much life is left; 0 clears that (spec L-7). False if there is no such lease. */
     boolean checkpoint(long leaseId, long remainingSeconds) {
-        var holder = leases.get(leaseId);
-        if (holder == null) return false;
-        holder.remainingSeconds = remainingSeconds;
-        store(holder);
+        var lease = leases.get(leaseId);
+        if (lease == null) return false;
+        lease.remainingSeconds = remainingSeconds;
+        store(lease);
         return true;
     }
 
@@ -138,14 +139,14 @@ final class LeaseTable implements LeaseView {
         return out.array();
     }
 
-    private void store(Holder holder) {
-        leases.put(holder.leaseId, holder);
-        var row = Lease.newBuilder()
-                .setID(holder.leaseId)
-                .setTTL(holder.ttlSeconds)
-                .setRemainingTTL(holder.remainingSeconds)
-                .setGrantId(holder.grantId)
+    private void store(LeaseEntry lease) {
+        leases.put(lease.leaseId, lease);
+        var record = Lease.newBuilder()
+                .setID(lease.leaseId)
+                .setTTL(lease.ttlSeconds)
+                .setRemainingTTL(lease.remainingSeconds)
+                .setGrantId(lease.grantId)
                 .build();
-        backend.put(Bucket.LEASE, RecordCodec.uint64(holder.leaseId), row.toByteArray());
+        backend.put(Bucket.LEASE, RecordCodec.uint64(lease.leaseId), record.toByteArray());
     }
 }

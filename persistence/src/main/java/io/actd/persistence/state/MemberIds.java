@@ -11,20 +11,20 @@ public final class MemberIds {
     private MemberIds() {}
 
     /** The id of a member of a new cluster: from its peer URLs and the cluster's token. */
-    public static long founding(Collection<String> peerUrls, String token) {
-        return first8((joined(peerUrls) + token).getBytes(StandardCharsets.UTF_8));
+    public static long initial(Collection<String> peerUrls, String token) {
+        return sha1Prefix((joined(peerUrls) + token).getBytes(StandardCharsets.UTF_8));
     }
 
     /** The id of a member added at run time: from its peer URLs and the time. */
     public static long added(Collection<String> peerUrls, long epochSeconds) {
-        return first8((joined(peerUrls) + epochSeconds).getBytes(StandardCharsets.UTF_8));
+        return sha1Prefix((joined(peerUrls) + epochSeconds).getBytes(StandardCharsets.UTF_8));
     }
 
     /** The id of a new cluster: from the ids of its members. */
     public static long cluster(Collection<Long> memberIds) {
         var bytes = ByteBuffer.allocate(Long.BYTES * memberIds.size());
         memberIds.stream().sorted(Long::compareUnsigned).forEach(bytes::putLong);
-        return first8(bytes.array());
+        return sha1Prefix(bytes.array());
     }
 
     /** As logs and etcdctl print ids (spec H-8). */
@@ -39,7 +39,7 @@ public final class MemberIds {
     }
 
     /** Big endian. */
-    private static long first8(byte[] input) {
+    private static long sha1Prefix(byte[] input) {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(input))
                     .getLong();

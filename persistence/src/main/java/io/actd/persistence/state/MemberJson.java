@@ -50,14 +50,14 @@ final class MemberJson {
                 id(json, "disk"));
     }
 
-    static byte[] member(Member member, MemberRegistration seat) {
+    static byte[] member(Member member, MemberRegistration registration) {
         var json = toJson(member);
-        if (seat.disk() != null) json.put("disk", unsigned(seat.disk()));
-        if (seat.toVote()) json.put("toVote", true);
+        if (registration.disk() != null) json.put("disk", unsigned(registration.disk()));
+        if (registration.autoPromote()) json.put("toVote", true);
         return encode(json);
     }
 
-    static MemberRegistration seat(byte[] text) {
+    static MemberRegistration registration(byte[] text) {
         var json = parse(RecordCodec.text(text));
         return new MemberRegistration(
                 json.has("disk") ? id(json, "disk") : null, json.path("toVote").asBoolean());
@@ -134,7 +134,7 @@ final class MemberJson {
     }
 
     private static byte[] encode(JsonNode json) {
-        return RecordCodec.ascii(json.toString());
+        return RecordCodec.utf8(json.toString());
     }
 
     /** Throws {@link IllegalArgumentException} unless the text is a JSON object. */

@@ -25,7 +25,7 @@ public interface MembershipView {
     Map<Long, Long> disks();
 
     /** Whether this learner is to become a voter as soon as it has caught up, without an order of the operator. */
-    boolean isToVote(long memberId);
+    boolean isAutoPromote(long memberId);
 
     /** The version that the whole cluster speaks; null until decided (spec MT-17). */
     @Nullable

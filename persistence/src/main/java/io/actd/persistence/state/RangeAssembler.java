@@ -25,34 +25,34 @@ final class RangeAssembler {
     static RangeResponse.Builder assemble(RangeRequest request, RangeResult result) {
         var response = RangeResponse.newBuilder().setCount(result.count());
         if (request.getCountOnly()) return response; // spec RG-8
-        var pairs = result.kvs();
+        var keyValues = result.kvs();
         boolean more;
         if (hasFilters(request) || needsSorting(request)) {
-            if (hasFilters(request)) pairs = filtered(request, pairs);
-            if (needsSorting(request)) pairs = sorted(request, pairs);
-            more = request.getLimit() > 0 && pairs.size() > request.getLimit();
-            if (more) pairs = pairs.subList(0, (int) request.getLimit());
+            if (hasFilters(request)) keyValues = filtered(request, keyValues);
+            if (needsSorting(request)) keyValues = sorted(request, keyValues);
+            more = request.getLimit() > 0 && keyValues.size() > request.getLimit();
+            if (more) keyValues = keyValues.subList(0, (int) request.getLimit());
         } else {
-            more = result.count() > pairs.size();
+            more = result.count() > keyValues.size();
         }
-        return response.addAllKvs(request.getKeysOnly() ? keysOf(request, pairs) : pairs)
+        return response.addAllKvs(request.getKeysOnly() ? keysOf(request, keyValues) : keyValues)
                 .setMore(more);
     }
 
     /** Selects the pairs that belong to the answer, in the form in which they are sent. The limit is not applied yet. */
-    static List<KeyValue> selected(RangeRequest request, List<KeyValue> pairs) {
-        var kept = hasFilters(request) ? filtered(request, pairs) : pairs;
+    static List<KeyValue> selected(RangeRequest request, List<KeyValue> keyValues) {
+        var kept = hasFilters(request) ? filtered(request, keyValues) : keyValues;
         return request.getKeysOnly() ? keysOf(request, kept) : kept;
     }
 
     /** Spec RG-9: etcd 3.7 does not read the rows for them, and so knows their leases only if it sorts by value. */
-    private static List<KeyValue> keysOf(RangeRequest request, List<KeyValue> pairs) {
+    private static List<KeyValue> keysOf(RangeRequest request, List<KeyValue> keyValues) {
         boolean withLeases = request.getSortTarget() == SortTarget.VALUE;
-        var keys = new ArrayList<KeyValue>(pairs.size());
-        for (KeyValue pair : pairs) {
+        var keys = new ArrayList<KeyValue>(keyValues.size());
+        for (KeyValue kv : keyValues) {
             // The key is copied, because it shares its array with the value.
-            var key = pair.toBuilder()
-                    .setKey(ByteString.copyFrom(pair.getKey().asReadOnlyByteBuffer()))
+            var key = kv.toBuilder()
+                    .setKey(ByteString.copyFrom(kv.getKey().asReadOnlyByteBuffer()))
                     .clearValue();
             keys.add(withLeases ? key.build() : key.clearLease().build());
         }
@@ -60,7 +60,7 @@ final class RangeAssembler {
     }
 
     /** True if the answer is in another order than that of the keys, either way. */
-    static boolean sortsPairs(RangeRequest request) {
+    static boolean sortsByNonKey(RangeRequest request) {
         return needsSorting(request) && request.getSortTarget() != SortTarget.KEY;
     }
 
@@ -79,13 +79,12 @@ final class RangeAssembler {
         };
     }
 
-    private static List<KeyValue> filtered(RangeRequest request, List<KeyValue> pairs) {
+    private static List<KeyValue> filtered(RangeRequest request, List<KeyValue> keyValues) {
         var kept = new ArrayList<KeyValue>();
-        for (KeyValue pair : pairs) {
-            if (within(pair.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
-                    && within(
-                            pair.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
-                kept.add(pair);
+        for (KeyValue kv : keyValues) {
+            if (within(kv.getModRevision(), request.getMinModRevision(), request.getMaxModRevision())
+                    && within(kv.getCreateRevision(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
+                kept.add(kv);
             }
         }
         return kept;
@@ -96,9 +95,9 @@ final class RangeAssembler {
         return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
 
-    static List<KeyValue> sorted(RangeRequest request, List<KeyValue> pairs) {
+    static List<KeyValue> sorted(RangeRequest request, List<KeyValue> keyValues) {
         var order = order(request.getSortTarget());
-        var sorted = new ArrayList<>(pairs);
+        var sorted = new ArrayList<>(keyValues);
         sorted.sort(request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order);
         return sorted;
     }

@@ -30,10 +30,10 @@ final class RangeScan {
     /**
      * Some key-values.
      *
-     * @param rows each an encoded {@link KeyValue}
+     * @param records each an encoded {@link KeyValue}
      * @param storedBytes what was read for them, including key-values that a filter dropped
      */
-    record Page(List<byte[]> rows, long storedBytes) {}
+    record Page(List<byte[]> records, long storedBytes) {}
 
     private final RangeRequest request;
     private final long limit;
@@ -44,21 +44,21 @@ final class RangeScan {
     private final long count;
     private long remaining;
     private long fieldBytes;
-    private int maxRowBytes;
+    private int maxRecordBytes;
     private boolean more;
 
     /** @param memory grows by the key-values that must be held for sorting */
     RangeScan(ReadTxn txn, Read read, MemoryBudgets.Reservation memory) {
         this.request = read.request();
         this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
-        boolean sorts = RangeAssembler.sortsPairs(request) && !read.range().isSingle();
+        boolean sorts = RangeAssembler.sortsByNonKey(request) && !read.range().isSingle();
         boolean descending = !sorts && request.getSortOrder() == SortOrder.DESCEND;
         this.pages = txn.range(read.range(), read.revision(), descending);
         this.count = pages.count();
         if (request.getCountOnly()) return; // spec RG-8
         if (sorts) sort(memory);
         else if (isAsStored()) measureIndex();
-        else measureRows(txn.range(read.range(), read.revision(), descending));
+        else measureRecords(txn.range(read.range(), read.revision(), descending));
     }
 
     private boolean isAsStored() {
@@ -69,14 +69,14 @@ final class RangeScan {
         var size = pages.size(limit);
         remaining = size.keyValues();
         fieldBytes = size.fieldBytes();
-        maxRowBytes = size.maxRowBytes();
+        maxRecordBytes = size.maxRecordBytes();
         more = count > remaining;
     }
 
-    private void measureRows(PagedRange ahead) {
-        for (var page = ahead.next(ResponseReader.PART_BYTES);
+    private void measureRecords(PagedRange ahead) {
+        for (var page = ahead.next(ResponseReader.CHUNK_BYTES);
                 !page.isEmpty();
-                page = ahead.next(ResponseReader.PART_BYTES)) {
+                page = ahead.next(ResponseReader.CHUNK_BYTES)) {
             for (var keyValue : RangeAssembler.selected(request, page)) {
                 more = remaining == limit;
                 if (more) return;
@@ -88,7 +88,7 @@ final class RangeScan {
     private void add(KeyValue keyValue) {
         remaining++;
         fieldBytes += CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, keyValue);
-        maxRowBytes = Math.max(maxRowBytes, keyValue.getSerializedSize());
+        maxRecordBytes = Math.max(maxRecordBytes, keyValue.getSerializedSize());
     }
 
     /** Holds about twice the key-values that the limit asks for. */
@@ -99,9 +99,9 @@ final class RangeScan {
                 : request;
         List<KeyValue> kept = new ArrayList<>();
         long keptBytes = 0;
-        for (var page = pages.next(ResponseReader.PART_BYTES);
+        for (var page = pages.next(ResponseReader.CHUNK_BYTES);
                 !page.isEmpty();
-                page = pages.next(ResponseReader.PART_BYTES)) {
+                page = pages.next(ResponseReader.CHUNK_BYTES)) {
             for (var keyValue : RangeAssembler.selected(withSortTarget, page)) {
                 kept.add(keyValue);
                 keptBytes += heapBytes(keyValue);
@@ -140,8 +140,8 @@ final class RangeScan {
     }
 
     /** Length of the largest key-value of the result. */
-    int maxRowBytes() {
-        return maxRowBytes;
+    int maxRecordBytes() {
+        return maxRecordBytes;
     }
 
     boolean isFinished() {
@@ -150,25 +150,25 @@ final class RangeScan {
 
     /** Returns the next key-values, up to the one that reaches {@code maxBytes}. */
     Page next(long maxBytes) {
-        List<byte[]> rows = new ArrayList<>();
+        List<byte[]> records = new ArrayList<>();
         long bytes = 0;
         if (sorted != null) {
             while (bytes < maxBytes && sorted.hasNext()) {
-                rows.add(sorted.next().toByteArray());
-                bytes += rows.getLast().length;
+                records.add(sorted.next().toByteArray());
+                bytes += records.getLast().length;
             }
         } else if (remaining > 0 && isAsStored()) {
-            rows = pages.nextRows(remaining, maxBytes);
-            for (var row : rows) bytes += row.length;
+            records = pages.nextEncoded(remaining, maxBytes);
+            for (var record : records) bytes += record.length;
         } else if (remaining > 0) {
             var page = pages.next(maxBytes);
             for (var keyValue : page) bytes += keyValue.getSerializedSize();
             for (var keyValue : RangeAssembler.selected(request, page)) {
-                if (rows.size() < remaining) rows.add(keyValue.toByteArray());
+                if (records.size() < remaining) records.add(keyValue.toByteArray());
             }
         }
         Invariant.check(bytes > 0 || remaining == 0, "range-is-as-long-as-measured", remaining, count);
-        remaining -= rows.size();
-        return new Page(rows, bytes);
+        remaining -= records.size();
+        return new Page(records, bytes);
     }
 }

@@ -14,7 +14,7 @@ final class RecordCodec {
 
     private RecordCodec() {}
 
-    static byte[] ascii(String text) {
+    static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -38,12 +38,12 @@ final class RecordCodec {
 
     /** Hex without padding, as member ids stand in row keys (spec FM-72). */
     static byte[] hex(long id) {
-        return ascii(Long.toHexString(id));
+        return utf8(Long.toHexString(id));
     }
 
-    static void each(BufferedBackend backend, Bucket bucket, BiConsumer<byte[], byte[]> row) {
-        try (var rows = backend.scan(bucket, FIRST, null)) {
-            while (rows.next()) row.accept(rows.key(), rows.value());
+    static void forEach(BufferedBackend backend, Bucket bucket, BiConsumer<byte[], byte[]> action) {
+        try (var records = backend.scan(bucket, FIRST, null)) {
+            while (records.next()) action.accept(records.key(), records.value());
         }
     }
 

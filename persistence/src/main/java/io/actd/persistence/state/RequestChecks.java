@@ -45,10 +45,10 @@ public final class RequestChecks {
 
     /** @param maxTxnOps limit of spec TX-2 */
     public static @Nullable EtcdError check(TxnRequest request, int maxTxnOps) {
-        var refusal = shape(request, maxTxnOps);
-        if (refusal != null) return refusal;
+        var error = checkStructure(request, maxTxnOps);
+        if (error != null) return error;
         if (operations(request) > Math.max(MAX_NESTED_OPS, 3L * maxTxnOps)) return EtcdError.TOO_MANY_OPS;
-        return TxnOverlaps.in(request.getSuccessList()) || TxnOverlaps.in(request.getFailureList())
+        return TxnOverlaps.existIn(request.getSuccessList()) || TxnOverlaps.existIn(request.getFailureList())
                 ? EtcdError.DUPLICATE_KEY
                 : null;
     }
@@ -79,28 +79,28 @@ public final class RequestChecks {
     }
 
     /** The order of spec TX-1. The limit shrinks with depth, so it also bounds the recursion (spec TX-2). */
-    private static @Nullable EtcdError shape(TxnRequest request, int maxTxnOps) {
+    private static @Nullable EtcdError checkStructure(TxnRequest request, int maxTxnOps) {
         int operations =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         if (operations > maxTxnOps) return EtcdError.TOO_MANY_OPS;
         for (Compare compare : request.getCompareList()) {
             if (compare.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED;
         }
-        var refusal = shapes(request.getSuccessList(), maxTxnOps - operations);
-        return refusal != null ? refusal : shapes(request.getFailureList(), maxTxnOps - operations);
+        var error = checkOps(request.getSuccessList(), maxTxnOps - operations);
+        return error != null ? error : checkOps(request.getFailureList(), maxTxnOps - operations);
     }
 
-    private static @Nullable EtcdError shapes(List<RequestOp> ops, int maxTxnOps) {
+    private static @Nullable EtcdError checkOps(List<RequestOp> ops, int maxTxnOps) {
         for (RequestOp op : ops) {
-            var refusal =
+            var error =
                     switch (op.getRequestCase()) {
                         case REQUEST_RANGE -> check(op.getRequestRange());
                         case REQUEST_PUT -> check(op.getRequestPut());
                         case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
-                        case REQUEST_TXN -> shape(op.getRequestTxn(), maxTxnOps);
+                        case REQUEST_TXN -> checkStructure(op.getRequestTxn(), maxTxnOps);
                         case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND; // spec TX-3
                     };
-            if (refusal != null) return refusal;
+            if (error != null) return error;
         }
         return null;
     }

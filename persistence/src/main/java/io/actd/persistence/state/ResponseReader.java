@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseReader implements AutoCloseable {
     /** The stored bytes after which a part ends. */
-    static final int PART_BYTES = 128 << 10;
+    static final int CHUNK_BYTES = 128 << 10;
     /** The parts that a slow client retains: one in its connection and one read ahead, both in base64 if it uses JSON. */
-    private static final int RETAINED_PARTS = 3;
+    private static final int RETAINED_CHUNKS = 3;
     /** Heap for one operation of the request, of the response, and of this reader. */
     private static final int OPERATION_BYTES = 600;
     /** Twice the depth of a txn, which {@code --max-txn-ops} limits. */
@@ -57,7 +57,7 @@ public final class ResponseReader implements AutoCloseable {
     private final ReadTxn txn;
     private final ArrayDeque<Segment> remaining = new ArrayDeque<>();
     private long sizeBytes = -1;
-    private int maxRowBytes;
+    private int maxRecordBytes;
 
     ResponseReader(
             MvccStore store,
@@ -86,7 +86,7 @@ public final class ResponseReader implements AutoCloseable {
     /** Reads the whole response into memory, so it should be {@link DeferredResponse#isSmall small}. */
     public Message readAll() {
         measure();
-        var bytes = nextPart(Long.MAX_VALUE);
+        var bytes = nextChunk(Long.MAX_VALUE);
         var in = CodedInputStream.newInstance(bytes);
         in.setRecursionLimit(RECURSION_LIMIT);
         try {
@@ -102,19 +102,19 @@ public final class ResponseReader implements AutoCloseable {
      */
     public long prepare() {
         measure();
-        long partBytes = Math.min(sizeBytes, (long) PART_BYTES + maxRowBytes);
-        if (!memory.tryResize(memory.bytes() + RETAINED_PARTS * partBytes))
+        long chunkBytes = Math.min(sizeBytes, (long) CHUNK_BYTES + maxRecordBytes);
+        if (!memory.tryResize(memory.bytes() + RETAINED_CHUNKS * chunkBytes))
             throw new RequestException(EtcdError.TOO_MANY_REQUESTS);
         return sizeBytes;
     }
 
     /** Returns the next part, which may be empty; null at the end. Call {@link #prepare} first. */
     public byte @Nullable [] next() {
-        return next(PART_BYTES);
+        return next(CHUNK_BYTES);
     }
 
     byte @Nullable [] next(long maxBytes) {
-        return remaining.isEmpty() ? null : nextPart(maxBytes);
+        return remaining.isEmpty() ? null : nextChunk(maxBytes);
     }
 
     private void measure() {
@@ -131,7 +131,7 @@ public final class ResponseReader implements AutoCloseable {
         var read = reads.next();
         if (read == null) return bytes;
         var scan = new RangeScan(txn, read, memory);
-        maxRowBytes = Math.max(maxRowBytes, scan.maxRowBytes());
+        maxRecordBytes = Math.max(maxRecordBytes, scan.maxRecordBytes());
         segments.add(new KeyValues(keyValuesField(response), scan));
         bytes += scan.fieldBytes();
         if (!(response instanceof RangeResponse)) return bytes;
@@ -183,34 +183,34 @@ public final class ResponseReader implements AutoCloseable {
         return fields.getSerializedSize();
     }
 
-    private byte[] nextPart(long maxBytes) {
-        var pieces = new ArrayList<Encoder>();
+    private byte[] nextChunk(long maxBytes) {
+        var encoders = new ArrayList<Encoder>();
         int length = 0;
         // Counts stored bytes: a part must also end if a filter drops everything that is read.
         for (long read = 0; read < maxBytes && !remaining.isEmpty(); ) {
             switch (remaining.peek()) {
                 case Encoded(var bytes) -> {
-                    pieces.add(out -> out.writeRawBytes(bytes));
+                    encoders.add(out -> out.writeRawBytes(bytes));
                     length += bytes.length;
                     read += bytes.length;
                     remaining.remove();
                 }
                 case KeyValues(int field, var scan) -> {
-                    var page = scan.next(Math.min(PART_BYTES, maxBytes - read));
-                    pieces.add(out -> {
-                        for (var row : page.rows()) out.writeByteArray(field, row);
+                    var page = scan.next(Math.min(CHUNK_BYTES, maxBytes - read));
+                    encoders.add(out -> {
+                        for (var record : page.records()) out.writeByteArray(field, record);
                     });
-                    for (var row : page.rows()) length += CodedOutputStream.computeByteArraySize(field, row);
+                    for (var record : page.records()) length += CodedOutputStream.computeByteArraySize(field, record);
                     read += page.storedBytes();
                     if (scan.isFinished()) remaining.remove();
                 }
             }
         }
-        var part = new byte[length];
-        encode(part, out -> {
-            for (var piece : pieces) piece.writeTo(out);
+        var chunk = new byte[length];
+        encode(chunk, out -> {
+            for (var encoder : encoders) encoder.writeTo(out);
         });
-        return part;
+        return chunk;
     }
 
     private interface Encoder {

@@ -18,11 +18,11 @@ public final class SimpleTokens {
         /** Shared with the user, so a long name costs nothing here. */
         final ByteString user;
 
-        volatile long usedNanos;
+        volatile long lastUsedNanos;
 
-        Login(ByteString user, long usedNanos) {
+        Login(ByteString user, long lastUsedNanos) {
             this.user = user;
-            this.usedNanos = usedNanos;
+            this.lastUsedNanos = lastUsedNanos;
         }
     }
 
@@ -40,19 +40,19 @@ public final class SimpleTokens {
         return (long) TOKEN_BYTES * logins.size();
     }
 
-    /** The user a token stands for, null if it is unknown or was not used for {@code life}, to a thousandth. */
-    public @Nullable String use(String token, Duration life) {
+    /** The user a token stands for, null if it is unknown or was not used for {@code ttl}, to a thousandth. */
+    public @Nullable String use(String token, Duration ttl) {
         var login = logins.get(token);
         if (login == null) return null;
         long now = clock.nanoTime();
-        long idle = now - login.usedNanos;
-        long most = life.toNanos();
-        if (idle > most) {
+        long idle = now - login.lastUsedNanos;
+        long ttlNanos = ttl.toNanos();
+        if (idle > ttlNanos) {
             logins.remove(token, login);
             return null;
         }
         // Not written for each request: all processors read it.
-        if (idle > most / 1000) login.usedNanos = now;
+        if (idle > ttlNanos / 1000) login.lastUsedNanos = now;
         return login.user.toStringUtf8();
     }
 
@@ -64,7 +64,7 @@ public final class SimpleTokens {
     private void removeIdle() {
         long now = clock.nanoTime();
         logins.entrySet().stream()
-                .max(Map.Entry.comparingByValue((a, b) -> Long.compare(now - a.usedNanos, now - b.usedNanos)))
+                .max(Map.Entry.comparingByValue((a, b) -> Long.compare(now - a.lastUsedNanos, now - b.lastUsedNanos)))
                 .ifPresent(idle -> logins.remove(idle.getKey()));
     }
 

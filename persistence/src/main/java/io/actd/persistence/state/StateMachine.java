@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMachine implements AutoCloseable {
     /** About the size of the rows that are not pairs: marks, members, the cluster's version. */
-    private static final long OTHER_ROWS_BYTES = 1024;
+    private static final long METADATA_BYTES = 1024;
 
     private static final ApplyResult NOTHING = new ApplyResult(0, null, null, null, List.of(), null, false, "");
 
@@ -71,7 +71,7 @@ public final class StateMachine implements AutoCloseable {
     private final Environment environment;
     private final Options options;
     private final ResponseHeaders headers;
-    private final MembershipView members = new CurrentMembershipView(() -> now().cluster);
+    private final MembershipView members = new CurrentMembershipView(() -> currentState().cluster);
     private volatile AppliedState current;
 
     private StateMachine(AppliedState current, Environment environment, Options options, ResponseHeaders headers) {
@@ -79,7 +79,7 @@ public final class StateMachine implements AutoCloseable {
         this.environment = environment;
         this.options = options;
         this.headers = headers;
-        current.reportTo(environment.memory());
+        current.registerGauges(environment.memory());
     }
 
     /** Opens the applied state; blocking I/O. */
@@ -90,16 +90,16 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** The state on one store: one that is to be installed, or one that was replaced. */
-    public static final class Loaded implements AutoCloseable {
+    public static final class LoadedStore implements AutoCloseable {
         private final AppliedState state;
 
-        private Loaded(AppliedState state) {
+        private LoadedStore(AppliedState state) {
             this.state = state;
         }
 
         /** The last applied entry, and the membership as of that entry. */
-        public SnapshotMetadata mark() {
-            return state.snapshotMark();
+        public SnapshotMetadata snapshotMetadata() {
+            return state.snapshotMetadata();
         }
 
         /**
@@ -113,8 +113,8 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Loads the state on another store, which is to replace this one. Any thread; blocking I/O. */
-    public Loaded load(BufferedBackend other) {
-        return new Loaded(new AppliedState(other, environment, options, headers));
+    public LoadedStore load(BufferedBackend other) {
+        return new LoadedStore(new AppliedState(other, environment, options, headers));
     }
 
     /**
@@ -122,24 +122,24 @@ public final class StateMachine implements AutoCloseable {
      *
      * @return what was replaced, to be closed once its last flush has ended
      */
-    public Loaded install(Loaded newer) {
+    public LoadedStore install(LoadedStore newer) {
         var before = current;
         Invariant.check(
-                newer.state.mark.index() > before.mark.index(),
+                newer.state.consistentIndex.index() > before.consistentIndex.index(),
                 "installed-store-is-newer",
-                newer.state.mark.index(),
-                before.mark.index());
-        newer.state.store.operations().goOnFrom(before.store.operations());
+                newer.state.consistentIndex.index(),
+                before.consistentIndex.index());
+        newer.state.store.operations().addAll(before.store.operations());
         current = newer.state;
-        current.reportTo(environment.memory());
-        return new Loaded(before);
+        current.registerGauges(environment.memory());
+        return new LoadedStore(before);
     }
 
-    private AppliedState now() {
+    private AppliedState currentState() {
         return current;
     }
 
-    private <T> T reading(Function<AppliedState, T> read) {
+    private <T> T withCurrentState(Function<AppliedState, T> read) {
         while (true) {
             var seen = current;
             try {
@@ -150,10 +150,10 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** As {@link #reading}; a member that stops closes its store while callers may still read. */
-    private Outcome answering(Function<AppliedState, Outcome> read) {
+    /** As {@link #withCurrentState}; a member that stops closes its store while callers may still read. */
+    private Outcome serve(Function<AppliedState, Outcome> read) {
         try {
-            return reading(read);
+            return withCurrentState(read);
         } catch (BackendClosedException e) {
             return Outcome.failure(EtcdError.STOPPED);
         }
@@ -161,12 +161,12 @@ public final class StateMachine implements AutoCloseable {
 
     /** Index of the last entry applied, of any kind; 0 if none (meta consistent_index, FM-68). Monotonic. */
     public long appliedIndex() {
-        return current.mark.index();
+        return current.consistentIndex.index();
     }
 
     /** Term of that entry. */
     public long appliedTerm() {
-        return current.mark.term();
+        return current.consistentIndex.term();
     }
 
     /** The membership as of {@link #appliedIndex}. */
@@ -175,8 +175,8 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Applied index, its term and the membership together; writer thread. */
-    public SnapshotMetadata mark() {
-        return current.snapshotMark();
+    public SnapshotMetadata snapshotMetadata() {
+        return current.snapshotMetadata();
     }
 
     /**
@@ -184,14 +184,15 @@ public final class StateMachine implements AutoCloseable {
      * refusals are values. Anything thrown means this member can not go on.
      */
     public ApplyResult apply(Entry entry) {
-        var mark = current.mark;
-        Invariant.check(entry.index() == mark.index() + 1, "apply-in-order", entry.index(), mark.index());
+        var consistentIndex = current.consistentIndex;
+        Invariant.check(
+                entry.index() == consistentIndex.index() + 1, "apply-in-order", entry.index(), consistentIndex.index());
         var applied =
                 switch (entry.type()) {
                     case NORMAL -> applyCommand(entry.payload());
                     case CONF_CHANGE -> applyConfChange(entry.payload());
                 };
-        mark.moveTo(entry.index(), entry.term());
+        consistentIndex.advanceTo(entry.index(), entry.term());
         return applied;
     }
 
@@ -206,23 +207,23 @@ public final class StateMachine implements AutoCloseable {
         }
         var command = Command.requestOf(payload);
         long requestId = command.hasHeader() ? command.getHeader().getID() : command.getID(); // spec FM-38
-        return current.executor.execute(command).by(requestId, CommandOp.of(command));
+        return current.executor.execute(command).toApplyResult(requestId, CommandOp.of(command));
     }
 
     private ApplyResult applyConfChange(Payload payload) {
         var change = ConfChanges.parse(payload.bytes());
-        return current.clusterExecutor.change(change).by(change.getId(), "");
+        return current.clusterExecutor.change(change).toApplyResult(change.getId(), "");
     }
 
     /** Cuts a flush that holds everything applied so far with the consistent index; null if there is nothing new. */
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current;
-        return state.mark.cut(state.backend) ? state.backend.beginFlush() : null;
+        return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
     }
 
     /** Answers a Range from the present state: no waiting for a read index here (spec store.md). */
     public Outcome range(RangeRequest request) {
-        return answering(state -> state.executor.range(request));
+        return serve(state -> state.executor.range(request));
     }
 
     /** Whether a Range has to read so much that no other request should wait behind it. This check itself reads little. */
@@ -255,12 +256,12 @@ public final class StateMachine implements AutoCloseable {
      * @throws RequestException if the revision is not available, or the share is exhausted
      */
     public ResponseReader openRange(RangeRequest request, MemoryBudgets.Share memory) {
-        return retrying(state -> state.executor.deferredRange(request).open(memory));
+        return retryIfCompacted(state -> state.executor.deferredRange(request).open(memory));
     }
 
     /** As {@link #openRange}, for a read-only Txn. Evaluates its compares: blocking I/O. */
     public ResponseReader openTxn(TxnRequest request, MemoryBudgets.Share memory) {
-        return retrying(state -> state.executor.txns().read(request).open(memory));
+        return retryIfCompacted(state -> state.executor.txns().read(request).open(memory));
     }
 
     /**
@@ -269,7 +270,7 @@ public final class StateMachine implements AutoCloseable {
      */
     public Outcome readOnlyTxn(TxnRequest request) {
         try {
-            return retrying(state -> {
+            return retryIfCompacted(state -> {
                 var response = state.executor.txns().read(request);
                 return response.isSmall()
                         ? Outcome.success(response.readAll())
@@ -283,10 +284,10 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Repeats a read that a compaction has overtaken. The next attempt reads at a newer revision, or reports the compaction. */
-    private <T> T retrying(Function<AppliedState, T> read) {
+    private <T> T retryIfCompacted(Function<AppliedState, T> read) {
         while (true) {
             try {
-                return reading(read);
+                return withCurrentState(read);
             } catch (ReadCompactedException e) {
                 // try again
             }
@@ -295,9 +296,9 @@ public final class StateMachine implements AutoCloseable {
 
     /** Blocking I/O. */
     public Outcome hashKv(HashKVRequest request) {
-        return answering(state -> {
+        return serve(state -> {
             var result = state.store.hashKv(request.getRevision());
-            if (result.refusal() != null) return Outcome.failure(result.refusal());
+            if (result.error() != null) return Outcome.failure(result.error());
             return Outcome.success(HashKVResponse.newBuilder()
                     .setHeader(headers.at(result.storeRevision()))
                     .setHash(result.hash())
@@ -309,7 +310,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Blocking I/O. Members agree only if nothing is applied or compacted meanwhile (spec MT-14). */
     public Outcome hash() {
-        return answering(state -> {
+        return serve(state -> {
             long revision = state.store.revision(); // when hashing begins (spec H-2)
             return Outcome.success(HashResponse.newBuilder()
                     .setHeader(headers.at(revision))
@@ -319,13 +320,13 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** All rows as of the last flush, in the engine; at least what was reported as durable. Must be closed. */
-    public Backend.View flushed() {
-        return reading(state -> state.backend.flushed());
+    public Backend.View flushedView() {
+        return withCurrentState(state -> state.backend.flushedView());
     }
 
     /** The same, with how much it is at most. */
-    public MvccStore.Flushed measured() {
-        return reading(state -> state.store.flushed());
+    public MvccStore.FlushedView flushedViewWithBounds() {
+        return withCurrentState(state -> state.store.flushedView());
     }
 
     /**
@@ -333,7 +334,7 @@ public final class StateMachine implements AutoCloseable {
      * alarm (spec MT-6); null if it may be proposed. Alarms are looked at when a command is applied, where all members
      * agree about them (spec MT-7, MT-8).
      */
-    public @Nullable EtcdError spaceRefusal(InternalRaftRequest request) {
+    public @Nullable EtcdError checkQuota(InternalRaftRequest request) {
         if (options.quotaBytes() <= 0) return null;
         long costBytes = SpaceCost.of(request);
         return costBytes > 0 && current.backend.sizeBytes() + costBytes >= options.quotaBytes()
@@ -347,8 +348,8 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Whether a NOSPACE alarm, as applied here, stops the request (spec MT-7). */
-    public boolean stoppedForSpace(InternalRaftRequest request) {
-        return current.alarms.stopForSpace(request);
+    public boolean isBlockedByNoSpaceAlarm(InternalRaftRequest request) {
+        return current.alarms.isBlockedByNoSpace(request);
     }
 
     /**
@@ -386,13 +387,13 @@ public final class StateMachine implements AutoCloseable {
 
     /** The present users and rights. */
     public AuthState auth() {
-        return current.auth.now();
+        return current.auth.current();
     }
 
     /** The rights of the caller at this moment. */
-    public AuthChecks checks(AuthInfo who) {
+    public AuthChecks checks(AuthInfo caller) {
         var state = current;
-        return new AuthChecks(state.auth.now(), who, state.leases);
+        return new AuthChecks(state.auth.current(), caller, state.leases);
     }
 
     /** The logins known here; to be fetched again for each use. */
@@ -413,7 +414,7 @@ public final class StateMachine implements AutoCloseable {
     /** The part of {@link #dbSizeBytes} that the rows themselves take. */
     public long dbSizeInUseBytes() {
         var store = current.store;
-        return Math.min(store.sizeInUseBytes() + OTHER_ROWS_BYTES, store.sizeBytes());
+        return Math.min(store.sizeInUseBytes() + METADATA_BYTES, store.sizeBytes());
     }
 
     /**
@@ -422,7 +423,7 @@ public final class StateMachine implements AutoCloseable {
      * @param pause as in {@link MvccStore#defragment}
      */
     public void defragment(LongConsumer pause) {
-        reading(state -> {
+        withCurrentState(state -> {
             state.store.defragment(pause);
             return state;
         });
@@ -432,7 +433,7 @@ public final class StateMachine implements AutoCloseable {
     @Override
     public void close() {
         var state = current;
-        state.mark.cut(state.backend);
+        state.consistentIndex.writeIfAdvanced(state.backend);
         state.backend.close();
     }
 }

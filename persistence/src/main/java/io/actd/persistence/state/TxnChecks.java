@@ -21,7 +21,7 @@ final class TxnChecks {
     private final TxnReadView before;
     private final LeaseTable leases;
     private final long compactedRevision;
-    private boolean keeping;
+    private boolean hasIgnoreFlags;
 
     TxnChecks(TxnReadView before, LeaseTable leases, long compactedRevision) {
         this.before = before;
@@ -31,16 +31,16 @@ final class TxnChecks {
 
     @Nullable
     EtcdError check(TxnPath path) {
-        var refusal = each(path, this::check);
-        return refusal == null && keeping ? each(path, new KeptKeys()) : refusal;
+        var error = each(path, this::check);
+        return error == null && hasIgnoreFlags ? each(path, new IgnoreFlagCheck()) : error;
     }
 
     /** Depth first, in list order: the order in which the operations would run (spec TX-10). */
     private static @Nullable EtcdError each(TxnPath path, Function<RequestOp, @Nullable EtcdError> check) {
         int nested = 0;
         for (RequestOp op : path.ops()) {
-            var refusal = op.hasRequestTxn() ? each(path.nested().get(nested++), check) : check.apply(op);
-            if (refusal != null) return refusal;
+            var error = op.hasRequestTxn() ? each(path.nested().get(nested++), check) : check.apply(op);
+            if (error != null) return error;
         }
         return null;
     }
@@ -53,7 +53,7 @@ final class TxnChecks {
     private @Nullable EtcdError check(PutRequest put) {
         if (put.getLease() != 0 && !leases.exists(put.getLease())) return EtcdError.LEASE_NOT_FOUND;
         if (!put.getIgnoreValue() && !put.getIgnoreLease()) return null;
-        keeping = true;
+        hasIgnoreFlags = true;
         return before.get(put.getKey()) == null ? EtcdError.KEY_NOT_FOUND : null;
     }
 
@@ -68,7 +68,7 @@ final class TxnChecks {
      * A put that keeps the value or lease of a key which an earlier operation of the same txn deletes: validation
      * refuses most of these, the rest would have nothing to keep (spec TX-5).
      */
-    private static final class KeptKeys implements Function<RequestOp, @Nullable EtcdError> {
+    private static final class IgnoreFlagCheck implements Function<RequestOp, @Nullable EtcdError> {
         private final List<KeyRange> deleted = new ArrayList<>();
         private final Set<ByteString> putSince = new HashSet<>();
 

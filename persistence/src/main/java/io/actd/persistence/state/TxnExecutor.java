@@ -36,19 +36,19 @@ final class TxnExecutor {
     CommandResult write(TxnRequest request) {
         var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
-        var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
+        var error = new TxnChecks(before, leases, store.compactedRevision()).check(path);
         var txn = store.write();
         txn.countRanges(before.reads());
-        if (refusal != null) {
-            txn.end();
-            return CommandResult.refused(refusal);
+        if (error != null) {
+            txn.commit();
+            return CommandResult.failure(error);
         }
-        var run = new Run(before.revision(), txn);
-        var response = run.all(path);
-        var events = KvExecutor.end(txn, run.reads);
-        return CommandResult.wrote(
+        var execution = new Execution(before.revision(), txn);
+        var response = execution.execute(path);
+        var events = KvExecutor.commit(txn, execution.reads);
+        return CommandResult.success(
                         response.setHeader(headers.at(store.revision())).build(), events)
-                .with(run.reads, store);
+                .with(execution.reads, store);
     }
 
     /**
@@ -59,31 +59,31 @@ final class TxnExecutor {
     DeferredResponse read(TxnRequest request) {
         var before = new TxnReadView(store);
         var path = TxnPath.choose(before, request);
-        var refusal = new TxnChecks(before, leases, store.compactedRevision()).check(path);
-        if (refusal != null) throw new RequestException(refusal);
+        var error = new TxnChecks(before, leases, store.compactedRevision()).check(path);
+        if (error != null) throw new RequestException(error);
         // Throws if the compares may have missed key-values.
         store.read(before.revision()).close();
-        var run = new Run(before.revision(), null);
-        var response = run.all(path).setHeader(headers.at(before.revision()));
-        store.operations().read(before.reads() + run.reads.count());
-        return run.reads.build(store, response.build());
+        var execution = new Execution(before.revision(), null);
+        var response = execution.execute(path).setHeader(headers.at(before.revision()));
+        store.operations().recordRead(before.reads() + execution.reads.count());
+        return execution.reads.build(store, response.build());
     }
 
     /** One execution of a chosen path. It reads no key-values for the response, and only notes where they are. */
-    private final class Run {
+    private final class Execution {
         private final long beginRevision;
         /** Null in a read-only txn. */
         private final @Nullable WriteTxn txn;
 
         private final DeferredResponse.Builder reads = new DeferredResponse.Builder();
 
-        Run(long beginRevision, @Nullable WriteTxn txn) {
+        Execution(long beginRevision, @Nullable WriteTxn txn) {
             this.beginRevision = beginRevision;
             this.txn = txn;
         }
 
         /** In list order, depth first; one answer per operation (spec TX-10). */
-        TxnResponse.Builder all(TxnPath path) {
+        TxnResponse.Builder execute(TxnPath path) {
             var response = TxnResponse.newBuilder().setSucceeded(path.succeeded()); // spec TX-11
             int nested = 0;
             for (RequestOp op : path.ops()) {
@@ -91,34 +91,34 @@ final class TxnExecutor {
                         op.hasRequestTxn()
                                 ? ResponseOp.newBuilder()
                                         .setResponseTxn(nested(path.nested().get(nested++)))
-                                : one(op));
+                                : executeOp(op));
             }
             return response;
         }
 
         /** The header of a nested txn is present, but all zero (spec H-2). */
         private TxnResponse.Builder nested(TxnPath path) {
-            return all(path).setHeader(ResponseHeader.getDefaultInstance());
+            return execute(path).setHeader(ResponseHeader.getDefaultInstance());
         }
 
-        private ResponseOp.Builder one(RequestOp op) {
-            var answer = ResponseOp.newBuilder();
+        private ResponseOp.Builder executeOp(RequestOp op) {
+            var responseOp = ResponseOp.newBuilder();
             switch (op.getRequestCase()) {
                 case REQUEST_RANGE -> {
                     reads.add(Read.of(op.getRequestRange(), position()));
-                    answer.setResponseRange(RangeResponse.newBuilder().setHeader(header()));
+                    responseOp.setResponseRange(RangeResponse.newBuilder().setHeader(header()));
                 }
                 case REQUEST_PUT -> {
                     kv.putIn(Objects.requireNonNull(txn), op.getRequestPut(), reads);
-                    answer.setResponsePut(PutResponse.newBuilder().setHeader(header()));
+                    responseOp.setResponsePut(PutResponse.newBuilder().setHeader(header()));
                 }
                 case REQUEST_DELETE_RANGE -> {
                     var deleted = kv.deleteRange(Objects.requireNonNull(txn), op.getRequestDeleteRange(), reads);
-                    answer.setResponseDeleteRange(deleted.setHeader(header()));
+                    responseOp.setResponseDeleteRange(deleted.setHeader(header()));
                 }
                 case REQUEST_TXN, REQUEST_NOT_SET -> {} // handled above; refused by validation (spec TX-3)
             }
-            return answer;
+            return responseOp;
         }
 
         private ReadRevision position() {

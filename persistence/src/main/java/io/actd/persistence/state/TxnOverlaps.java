@@ -23,7 +23,7 @@ final class TxnOverlaps {
     private TxnOverlaps() {}
 
     /** True if one of the operations changes what another one puts. */
-    static boolean in(List<RequestOp> ops) {
+    static boolean existIn(List<RequestOp> ops) {
         if (ops.isEmpty() || (ops.size() == 1 && !ops.get(0).hasRequestTxn())) return false;
         return collect(ops).found;
     }

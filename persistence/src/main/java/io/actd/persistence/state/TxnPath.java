@@ -14,7 +14,7 @@ import java.util.List;
  */
 record TxnPath(TxnRequest txn, boolean succeeded, List<TxnPath> nested) {
     static TxnPath choose(TxnReadView before, TxnRequest txn) {
-        boolean succeeded = CompareEvaluator.hold(before, txn.getCompareList());
+        boolean succeeded = CompareEvaluator.allHold(before, txn.getCompareList());
         List<TxnPath> nested = List.of();
         for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
             if (!op.hasRequestTxn()) continue;

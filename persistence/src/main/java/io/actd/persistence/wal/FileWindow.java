@@ -39,13 +39,13 @@ final class FileWindow {
     int load(long from, int length) throws IOException {
         if (from >= windowOffset && from + length <= windowOffset + windowLength) return (int) (from - windowOffset);
         if (length > window.length) window = new byte[length];
-        int wanted = (int) Math.min(window.length, size - from);
-        var into = ByteBuffer.wrap(window, 0, wanted);
+        int requested = (int) Math.min(window.length, size - from);
+        var into = ByteBuffer.wrap(window, 0, requested);
         while (into.hasRemaining()) {
             if (file.read(into, from + into.position()) < 0) throw new IOException("file became shorter while read");
         }
         windowOffset = from;
-        windowLength = wanted;
+        windowLength = requested;
         return 0;
     }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.actd.persistence.wal.SegmentReader.Found.Good;
+import io.actd.persistence.wal.SegmentReader.ReadResult.Valid;
 import io.actd.protocol.wal.HardStateRecord;
 import io.actd.protocol.wal.SnapshotMarkRecord;
 import io.actd.raft.Entry;
@@ -20,17 +20,17 @@ import java.util.TreeSet;
 final class RecordDecoder {
     private RecordDecoder() {}
 
-    static HardState state(Path segment, Good record) throws IOException {
+    static HardState state(Path segment, Valid record) throws IOException {
         var message = message(segment, record, HardStateRecord.parser());
-        if (message.getTerm() == 0) throw damaged(segment, record, "hard state without term");
+        if (message.getTerm() == 0) throw corruption(segment, record, "hard state without term");
         return new HardState(message.getTerm(), message.getVote(), message.getCommit());
     }
 
-    static SnapshotMetadata mark(Path segment, Good record) throws IOException {
+    static SnapshotMetadata snapshot(Path segment, Valid record) throws IOException {
         var message = message(segment, record, SnapshotMarkRecord.parser());
         var conf = message.getConfState();
         if (conf.getVotersOutgoingCount() + conf.getLearnersNextCount() > 0)
-            throw damaged(segment, record, "mark within a joint configuration, which is not supported");
+            throw corruption(segment, record, "mark within a joint configuration, which is not supported");
         return new SnapshotMetadata(
                 message.getIndex(),
                 message.getTerm(),
@@ -38,7 +38,7 @@ final class RecordDecoder {
     }
 
     /** By hand, since this is most of a log: one copy, and no field passes that is not known. */
-    static Entry entry(Path segment, Good record) throws IOException {
+    static Entry entry(Path segment, Valid record) throws IOException {
         long type = 0;
         long term = 0;
         long index = 0;
@@ -51,32 +51,32 @@ final class RecordDecoder {
                     case 0x10 -> term = in.readUInt64();
                     case 0x18 -> index = in.readUInt64();
                     case 0x22 -> payload = Payload.of(in.readByteArray());
-                    default -> throw damaged(segment, record, "entry has an unknown field");
+                    default -> throw corruption(segment, record, "entry has an unknown field");
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            throw damaged(segment, record, "entry does not parse: " + e.getMessage());
+            throw corruption(segment, record, "entry does not parse: " + e.getMessage());
         }
-        if (term <= 0 || index <= 0) throw damaged(segment, record, "entry without term or index");
-        if (type != 0 && type != 1) throw damaged(segment, record, "entry type " + type + " is not supported");
+        if (term <= 0 || index <= 0) throw corruption(segment, record, "entry without term or index");
+        if (type != 0 && type != 1) throw corruption(segment, record, "entry type " + type + " is not supported");
         // A flipped record type makes a conf change of a hard state: it has no data.
-        if (type == 1 && payload == Payload.EMPTY) throw damaged(segment, record, "conf change without data");
+        if (type == 1 && payload == Payload.EMPTY) throw corruption(segment, record, "conf change without data");
         return new Entry(term, index, type == 0 ? Entry.Type.NORMAL : Entry.Type.CONF_CHANGE, payload);
     }
 
-    static <M extends Message> M message(Path segment, Good record, Parser<M> parser) throws IOException {
+    static <M extends Message> M message(Path segment, Valid record, Parser<M> parser) throws IOException {
         M message;
         try {
             message = parser.parseFrom(record.data());
         } catch (InvalidProtocolBufferException e) {
-            throw damaged(segment, record, "record of type " + record.type() + " does not parse: " + e.getMessage());
+            throw corruption(segment, record, "record of type " + record.type() + " does not parse: " + e.getMessage());
         }
         if (!message.getUnknownFields().asMap().isEmpty())
-            throw damaged(segment, record, "record of type " + record.type() + " has an unknown field");
+            throw corruption(segment, record, "record of type " + record.type() + " has an unknown field");
         return message;
     }
 
-    static CorruptWalException damaged(Path segment, Good record, String reason) {
+    static CorruptWalException corruption(Path segment, Valid record, String reason) {
         return new CorruptWalException(segment, record.offset(), reason);
     }
 }

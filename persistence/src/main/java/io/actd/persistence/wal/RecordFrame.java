@@ -6,7 +6,7 @@ final class RecordFrame {
     static final int ENTRY = 2;
     static final int STATE = 3;
     static final int CRC = 4;
-    static final int MARK = 5;
+    static final int SNAPSHOT = 5;
 
     /** Bytes of the length word in front of each record. */
     static final int WORD_BYTES = 8;

@@ -6,7 +6,7 @@ package io.actd.persistence.wal;
  */
 final class RecordParser {
     /** No envelope has more bytes in front of its data. */
-    static final int MAX_HEAD_BYTES = 32;
+    static final int MAX_HEADER_BYTES = 32;
 
     private static final int MAX_VARINT_BYTES = 10;
 
@@ -14,7 +14,7 @@ final class RecordParser {
     private int crc;
     private int dataFrom;
     private long dataLength;
-    private int seen;
+    private int inspectedBytes;
     private long varint;
     private String problem = "";
 
@@ -33,7 +33,7 @@ final class RecordParser {
     }
 
     /** Length the envelope must have by what it says about its data; 0 if it does not say. */
-    int lengthByHead(byte[] bytes, int at, int available) {
+    int lengthFromHeader(byte[] bytes, int at, int available) {
         fields(bytes, at, available, Long.MAX_VALUE);
         return dataLength < 0 || dataFrom + dataLength > Integer.MAX_VALUE ? 0 : (int) (dataFrom + dataLength);
     }
@@ -43,20 +43,20 @@ final class RecordParser {
         crc = 0;
         dataFrom = 0;
         dataLength = -1;
-        seen = 0;
+        inspectedBytes = 0;
         long position = 0;
         while (position < length) {
             if (position >= available) return true;
-            seen = (int) position + 1;
+            inspectedBytes = (int) position + 1;
             int tag = bytes[at + (int) position];
             if (tag != 0x08 && tag != 0x10 && tag != 0x1a) return fail("record has an unknown field");
-            if (!varint(bytes, at, available)) return seen == available && available < length;
-            position = seen;
+            if (!varint(bytes, at, available)) return inspectedBytes == available && available < length;
+            position = inspectedBytes;
             switch (tag) {
                 case 0x08 -> type = (int) varint;
                 case 0x10 -> crc = (int) varint;
                 default -> {
-                    dataFrom = seen;
+                    dataFrom = inspectedBytes;
                     dataLength = varint;
                     if (varint < 0 || varint > length - position) return fail("data is longer than its record");
                     position += varint;
@@ -67,11 +67,11 @@ final class RecordParser {
         return true;
     }
 
-    /** Reads on from {@link #seen}. */
+    /** Reads on from {@link #inspectedBytes}. */
     private boolean varint(byte[] bytes, int at, int available) {
         varint = 0;
-        for (int i = 0; i < MAX_VARINT_BYTES && seen < available; i++) {
-            byte b = bytes[at + seen++];
+        for (int i = 0; i < MAX_VARINT_BYTES && inspectedBytes < available; i++) {
+            byte b = bytes[at + inspectedBytes++];
             varint |= (b & 0x7FL) << (7 * i);
             if (b >= 0) return true;
         }
@@ -102,8 +102,8 @@ final class RecordParser {
     }
 
     /** Bytes of the envelope the verdict rests on, from its start. */
-    int seen() {
-        return seen;
+    int inspectedBytes() {
+        return inspectedBytes;
     }
 
     String problem() {

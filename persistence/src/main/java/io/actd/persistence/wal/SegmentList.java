@@ -19,30 +19,30 @@ final class SegmentList {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
 
     /** Most bytes in segments that are kept only for peers. */
-    private static final long MOST_KEPT_BYTES = 2L << 30;
+    private static final long MAX_RETAINED_BYTES = 2L << 30;
 
     private final Disk disk;
     private final WalOptions options;
     private final Failpoints failpoints;
-    private final Deque<Path> kept = new ArrayDeque<>();
-    private final Deque<Segment> held;
+    private final Deque<Path> released = new ArrayDeque<>();
+    private final Deque<Segment> locked;
     private List<Segment> all;
 
-    SegmentList(Disk disk, WalOptions options, Failpoints failpoints, List<Segment> locked) {
+    SegmentList(Disk disk, WalOptions options, Failpoints failpoints, List<Segment> segments) {
         this.disk = disk;
         this.options = options;
         this.failpoints = failpoints;
-        this.held = new ArrayDeque<>(locked);
-        this.all = List.copyOf(locked);
+        this.locked = new ArrayDeque<>(segments);
+        this.all = List.copyOf(segments);
     }
 
     Segment tail() {
-        return held.getLast();
+        return locked.getLast();
     }
 
     void add(Segment tail) {
-        held.addLast(tail);
-        all = List.copyOf(held);
+        locked.addLast(tail);
+        all = List.copyOf(locked);
     }
 
     /** All that are held, in order; never changes. */
@@ -58,22 +58,22 @@ final class SegmentList {
         long needed = sequenceOf(index);
         long first = needed;
         if (keepFrom < index) {
-            long roomBytes =
-                    Math.min(MOST_KEPT_BYTES, disk.usableBytes(tail().path().resolveSibling(".")) / 4);
-            first = Math.max(sequenceOf(keepFrom), needed - roomBytes / options.segmentBytes());
+            long retainableBytes =
+                    Math.min(MAX_RETAINED_BYTES, disk.usableBytes(tail().path().resolveSibling(".")) / 4);
+            first = Math.max(sequenceOf(keepFrom), needed - retainableBytes / options.segmentBytes());
         }
-        while (held.getFirst().name().sequence() < first) {
-            var segment = held.removeFirst();
+        while (locked.getFirst().name().sequence() < first) {
+            var segment = locked.removeFirst();
             segment.file().close();
-            kept.addLast(segment.path());
-            all = List.copyOf(held);
+            released.addLast(segment.path());
+            all = List.copyOf(locked);
         }
         purge();
     }
 
     private long sequenceOf(long index) {
-        long sequence = held.getFirst().name().sequence();
-        for (var segment : held) {
+        long sequence = locked.getFirst().name().sequence();
+        for (var segment : locked) {
             if (segment.name().firstIndex() < index) sequence = segment.name().sequence();
         }
         return sequence;
@@ -82,7 +82,8 @@ final class SegmentList {
     private void purge() {
         if (options.maxWals() == 0) return;
         var old = new ArrayList<Path>();
-        while (!kept.isEmpty() && kept.size() + held.size() > options.maxWals()) old.add(kept.removeFirst());
+        while (!released.isEmpty() && released.size() + locked.size() > options.maxWals())
+            old.add(released.removeFirst());
         if (!old.isEmpty()) options.background().execute(() -> delete(old));
     }
 
@@ -104,6 +105,6 @@ final class SegmentList {
     }
 
     void close() throws IOException {
-        for (var segment : held) segment.file().close();
+        for (var segment : locked) segment.file().close();
     }
 }

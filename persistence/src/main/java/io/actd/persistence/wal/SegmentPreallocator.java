@@ -22,7 +22,7 @@ final class SegmentPreallocator {
     private static final long LARGE_SYNC_BYTES = 256 << 10;
 
     /** A sparse file reserves no space, so the disk must have this much free. */
-    private static final long PLENTY_BYTES = 1L << 30;
+    private static final long MIN_FREE_BYTES_FOR_SPARSE = 1L << 30;
 
     /** A locked file of a segment's length that reads as zeros, under a name that readers skip. */
     record Spare(Path path, DiskFile file) {}
@@ -32,8 +32,8 @@ final class SegmentPreallocator {
     private final long segmentBytes;
     private final Executor background;
     private final Failpoints failpoints;
-    private @Nullable FutureTask<Spare> ready;
-    private int taken;
+    private @Nullable FutureTask<Spare> pending;
+    private int takenCount;
     private boolean sparse;
 
     SegmentPreallocator(Disk disk, Path directory, WalOptions options, Failpoints failpoints) {
@@ -50,17 +50,17 @@ final class SegmentPreallocator {
      * @param bytesPerSync in the present segment, on average
      */
     void prepare(long bytesPerSync) {
-        if (ready != null) return;
+        if (pending != null) return;
         sparse = bytesPerSync >= LARGE_SYNC_BYTES;
-        background.execute(begun());
+        background.execute(newTask());
     }
 
-    private FutureTask<Spare> begun() {
-        var path = directory.resolve(taken % 2 + ".tmp");
+    private FutureTask<Spare> newTask() {
+        var path = directory.resolve(takenCount % 2 + ".tmp");
         boolean withoutZeros = sparse;
-        var making = new FutureTask<>(() -> make(path, withoutZeros));
-        ready = making;
-        return making;
+        var task = new FutureTask<>(() -> allocate(path, withoutZeros));
+        pending = task;
+        return task;
     }
 
     /**
@@ -68,23 +68,23 @@ final class SegmentPreallocator {
      * the background has failed, because there may be space now.
      */
     Spare take() throws IOException {
-        var prepared = ready;
+        var prepared = pending;
         Spare spare;
         try {
-            spare = made(prepared == null ? begun() : prepared);
+            spare = await(prepared == null ? newTask() : prepared);
         } catch (IOException e) {
             if (prepared == null || prepared.state() != Future.State.FAILED) throw e;
-            spare = made(begun());
+            spare = await(newTask());
         }
-        ready = null;
-        taken++;
+        pending = null;
+        takenCount++;
         return spare;
     }
 
-    private static Spare made(FutureTask<Spare> making) throws IOException {
-        making.run();
+    private static Spare await(FutureTask<Spare> task) throws IOException {
+        task.run();
         try {
-            return making.get();
+            return task.get();
         } catch (ExecutionException e) {
             var cause = e.getCause();
             if (cause instanceof UncheckedIOException io) throw new IOException(io.getMessage(), io);
@@ -99,19 +99,19 @@ final class SegmentPreallocator {
 
     /** Removes the segment that was made and not used. */
     void close() throws IOException {
-        if (ready == null || ready.state() == Future.State.FAILED) return;
+        if (pending == null || pending.state() == Future.State.FAILED) return;
         var spare = take();
         spare.file().close();
         disk.delete(spare.path());
     }
 
-    private Spare make(Path path, boolean withoutZeros) {
+    private Spare allocate(Path path, boolean withoutZeros) {
         try {
             var file = disk.open(path);
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
                 file.truncate(0); // a leftover may hold anything
-                if (withoutZeros && disk.usableBytes(directory) >= PLENTY_BYTES)
+                if (withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE)
                     file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
                 else file.preallocate(segmentBytes);
                 file.sync();

@@ -14,19 +14,19 @@ import java.nio.file.Path;
  */
 final class SegmentReader {
     /** The result of reading at the current position. */
-    sealed interface Found {
+    sealed interface ReadResult {
         /**
          * A good record.
          *
          * @param data only valid until the next record is read; empty if there is no data field
          */
-        record Good(long offset, int type, ByteBuffer data) implements Found {}
+        record Valid(long offset, int type, ByteBuffer data) implements ReadResult {}
 
         /** The records end here. */
-        record End(long offset) implements Found {}
+        record End(long offset) implements ReadResult {}
 
         /** A crash tore what starts here. */
-        record Torn(long offset, String reason) implements Found {}
+        record Torn(long offset, String reason) implements ReadResult {}
     }
 
     private final Path path;
@@ -67,10 +67,10 @@ final class SegmentReader {
         this.lastSegment = lastSegment;
     }
 
-    Found next() throws IOException {
+    ReadResult next() throws IOException {
         long left = file.size() - offset;
-        if (left == 0) return new Found.End(offset);
-        if (left < RecordFrame.WORD_BYTES) return judge(true, "the file ends inside the length word");
+        if (left == 0) return new ReadResult.End(offset);
+        if (left < RecordFrame.WORD_BYTES) return tornOrCorrupt(true, "the file ends inside the length word");
         int at = file.load(offset, RecordFrame.WORD_BYTES);
         long word = ByteBuffer.wrap(file.bytes(), at, RecordFrame.WORD_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -81,7 +81,7 @@ final class SegmentReader {
         int padding = RecordFrame.padding(length);
         // FM-9: of the top byte only this value goes with this length, and no crash tears inside the word
         if (word >>> 56 != (padding == 0 ? 0 : 0x80 | padding)) {
-            throw damaged("length word " + Long.toHexString(word) + " is malformed");
+            throw corruption("length word " + Long.toHexString(word) + " is malformed");
         }
         left -= RecordFrame.WORD_BYTES;
         return length + padding > left ? beyondEnd(length, left) : record((int) length, padding);
@@ -92,35 +92,36 @@ final class SegmentReader {
         return file.isZero(from, file.size());
     }
 
-    private Found record(int length, int padding) throws IOException {
+    private ReadResult record(int length, int padding) throws IOException {
         long start = start();
         int at = file.load(start, length + padding);
         var bytes = file.bytes();
         if (!parser.parse(bytes, at, length, length)) {
-            return judge(TornWriteDetector.sectorLost(file, start, start + parser.seen()), parser.problem());
+            return tornOrCorrupt(
+                    TornWriteDetector.isSectorLost(file, start, start + parser.inspectedBytes()), parser.problem());
         }
         if (parser.type() == RecordFrame.CRC) {
             checkChain();
-        } else if (!checksumFits(bytes, at)) {
-            return judge(sumTorn(parser.crc(), bytes, at), "checksum mismatch");
+        } else if (!checksumMatches(bytes, at)) {
+            return tornOrCorrupt(isChecksumTorn(parser.crc(), bytes, at), "checksum mismatch");
         }
         for (int i = at + length; i < at + length + padding; i++) {
-            if (bytes[i] != 0) throw damaged("padding is not zero");
+            if (bytes[i] != 0) throw corruption("padding is not zero");
         }
         var data = ByteBuffer.wrap(bytes, at + parser.dataFrom(), Math.max(parser.dataLength(), 0));
-        var good = new Found.Good(offset, parser.type(), data);
+        var valid = new ReadResult.Valid(offset, parser.type(), data);
         offset = start + length + padding;
-        return good;
+        return valid;
     }
 
     private void checkChain() {
-        if (parser.dataLength() >= 0) throw damaged("checksum record has data");
+        if (parser.dataLength() >= 0) throw corruption("checksum record has data");
         if (firstSegment && offset == 0) crc.startFrom(parser.crc());
-        else if (parser.crc() != crc.value()) throw damaged("checksum of the segments before does not match");
+        else if (parser.crc() != crc.value()) throw corruption("checksum of the segments before does not match");
     }
 
     /** True if the record's checksum is right; then the rolling checksum includes the record, else it is unchanged. */
-    private boolean checksumFits(byte[] bytes, int at) {
+    private boolean checksumMatches(byte[] bytes, int at) {
         int before = crc.value();
         crc.update(bytes, at + parser.dataFrom(), Math.max(parser.dataLength(), 0));
         if (crc.value() == parser.crc()) return true;
@@ -129,53 +130,54 @@ final class SegmentReader {
     }
 
     /** True if the checksum is wrong because a sector is missing, and not because a bit is flipped. */
-    private boolean sumTorn(int stored, byte[] bytes, int at) throws IOException {
+    private boolean isChecksumTorn(int stored, byte[] bytes, int at) throws IOException {
         int length = Math.max(parser.dataLength(), 0);
         int before = crc.value();
         crc.update(bytes, at + parser.dataFrom(), length);
         int computed = crc.value();
         crc.startFrom(before);
         long dataStart = start() + parser.dataFrom();
-        if (!TornWriteDetector.sectorLost(file, start(), dataStart + length)) return false;
+        if (!TornWriteDetector.isSectorLost(file, start(), dataStart + length)) return false;
         var flipped = Crc32c.flippedByte(stored, computed, length);
         if (flipped.isEmpty()) return true;
         long sector = TornWriteDetector.sectorOf(dataStart + flipped.getAsInt());
-        return flipped.getAsInt() < length && TornWriteDetector.sectorLost(file, Math.max(sector, start()), sector + 1);
+        return flipped.getAsInt() < length
+                && TornWriteDetector.isSectorLost(file, Math.max(sector, start()), sector + 1);
     }
 
     /** The record claims to go on behind the end of the file: a crash kept it from growing, or the claim is false. */
-    private Found beyondEnd(long length, long left) throws IOException {
+    private ReadResult beyondEnd(long length, long left) throws IOException {
         long start = start();
-        int front = (int) Math.min(left, RecordParser.MAX_HEAD_BYTES);
+        int front = (int) Math.min(left, RecordParser.MAX_HEADER_BYTES);
         int at = file.load(start, front);
         boolean tearable = parser.parse(file.bytes(), at, front, length)
-                || TornWriteDetector.sectorLost(file, start, start + parser.seen());
-        return judge(tearable, "record of " + length + " bytes goes beyond the end of the file");
+                || TornWriteDetector.isSectorLost(file, start, start + parser.inspectedBytes());
+        return tornOrCorrupt(tearable, "record of " + length + " bytes goes beyond the end of the file");
     }
 
     /**
      * A zero length word: nothing was written from here on, or its sector was not (spec FM-10). Then the rest of the sector is
      * zero too; if it is not, the word is damaged.
      */
-    private Found end() throws IOException {
+    private ReadResult end() throws IOException {
         long sectorEnd = TornWriteDetector.nextSector(offset);
-        if (!file.isZero(start(), sectorEnd)) throw damaged("length word is zero, but data follows");
+        if (!file.isZero(start(), sectorEnd)) throw corruption("length word is zero, but data follows");
         int length = start() == sectorEnd ? recordWithoutPadding(sectorEnd) : 0;
         return length == 0
-                ? new Found.End(offset)
-                : judge(!laterBatchBehind(length), "length word is zero, but a record follows");
+                ? new ReadResult.End(offset)
+                : tornOrCorrupt(!isFollowedByLaterBatch(length), "length word is zero, but a record follows");
     }
 
     /** Length of a good record here whose length word one flipped bit can have made zero; 0 if there is none. */
     private int recordWithoutPadding(long start) throws IOException {
-        int front = (int) Math.min(RecordParser.MAX_HEAD_BYTES, file.size() - start);
+        int front = (int) Math.min(RecordParser.MAX_HEADER_BYTES, file.size() - start);
         int at = file.load(start, front);
-        int length = parser.lengthByHead(file.bytes(), at, front);
+        int length = parser.lengthFromHeader(file.bytes(), at, front);
         if (Integer.bitCount(length) != 1 || length % 8 != 0 || length > file.size() - start) return 0;
         at = file.load(start, length);
         if (!parser.parse(file.bytes(), at, length, length) || parser.dataLength() < 0) return 0;
         int before = crc.value();
-        boolean fits = checksumFits(file.bytes(), at);
+        boolean fits = checksumMatches(file.bytes(), at);
         crc.startFrom(before);
         return fits ? length : 0;
     }
@@ -186,7 +188,7 @@ final class SegmentReader {
      * Entries end with a hard state; so an entry behind that, or anything behind a mark, is of a later batch. (Hard states in
      * front may be unsynced commit indexes.)
      */
-    private boolean laterBatchBehind(int length) throws IOException {
+    private boolean isFollowedByLaterBatch(int length) throws IOException {
         var crcFromHere = new Crc32c();
         crcFromHere.startFrom(crc.value());
         var ahead = new SegmentReader(path, file, crcFromHere, firstSegment, lastSegment);
@@ -196,10 +198,11 @@ final class SegmentReader {
         boolean entrySeen = false;
         boolean batchEnded = false;
         try {
-            while (ahead.next() instanceof Found.Good record) {
-                if (batchEnded && record.type() != RecordFrame.MARK) return true;
+            while (ahead.next() instanceof ReadResult.Valid record) {
+                if (batchEnded && record.type() != RecordFrame.SNAPSHOT) return true;
                 entrySeen |= record.type() == RecordFrame.ENTRY;
-                batchEnded |= record.type() == RecordFrame.MARK || (entrySeen && record.type() == RecordFrame.STATE);
+                batchEnded |=
+                        record.type() == RecordFrame.SNAPSHOT || (entrySeen && record.type() == RecordFrame.STATE);
             }
         } catch (CorruptWalException unclear) {
             return true;
@@ -211,12 +214,12 @@ final class SegmentReader {
         return offset + RecordFrame.WORD_BYTES;
     }
 
-    private Found judge(boolean tearable, String reason) {
-        if (!tearable || !lastSegment) throw damaged(reason);
-        return new Found.Torn(offset, reason);
+    private ReadResult tornOrCorrupt(boolean tearable, String reason) {
+        if (!tearable || !lastSegment) throw corruption(reason);
+        return new ReadResult.Torn(offset, reason);
     }
 
-    private CorruptWalException damaged(String reason) {
+    private CorruptWalException corruption(String reason) {
         return new CorruptWalException(path, offset, reason);
     }
 }

@@ -20,13 +20,13 @@ import java.nio.ByteOrder;
  */
 final class SegmentWriter {
     private static final int BUFFER_BYTES = 1 << 20;
-    private static final int MAX_FRAME_HEAD_BYTES = 32;
+    private static final int MAX_FRAME_HEADER_BYTES = 32;
     private static final byte[] NOTHING = new byte[0];
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final ByteBuffer[] toWrite = {buffer};
-    private final byte[] headBytes = new byte[64];
-    private final ByteBuffer head = ByteBuffer.wrap(headBytes);
+    private final byte[] prefixBytes = new byte[64];
+    private final ByteBuffer prefix = ByteBuffer.wrap(prefixBytes);
     private final Crc32c crc = new Crc32c();
     private DiskFile file;
     private long flushedBytes;
@@ -74,72 +74,73 @@ final class SegmentWriter {
     }
 
     /** Head of a segment: the checksum so far (spec FM-13). */
-    void chain() throws IOException {
+    void writeCrc() throws IOException {
         int value = crc.value();
         int length = 3 + varintBytes(value & 0xFFFFFFFFL);
-        frame(length, RecordFrame.CRC, value);
+        writeFrameHeader(length, RecordFrame.CRC, value);
         pad(RecordFrame.padding(length));
     }
 
-    void metadata(WalMetadata metadata) throws IOException {
-        record(
+    void writeMetadata(WalMetadata writeMetadata) throws IOException {
+        writeRecord(
                 RecordFrame.METADATA,
                 Metadata.newBuilder()
-                        .setNodeID(metadata.memberId())
-                        .setClusterID(metadata.clusterId())
+                        .setNodeID(writeMetadata.memberId())
+                        .setClusterID(writeMetadata.clusterId())
                         .build()
                         .toByteArray());
     }
 
-    void entry(Entry entry) throws IOException {
-        head.clear();
-        head.put((byte) 0x08).put(typeOf(entry));
-        varint(head.put((byte) 0x10), entry.term());
-        varint(head.put((byte) 0x18), entry.index());
-        var payload = entry.payload().bytes();
-        if (payload.length > 0) varint(head.put((byte) 0x22), payload.length);
-        record(RecordFrame.ENTRY, head.position(), payload);
+    void writeEntry(Entry writeEntry) throws IOException {
+        prefix.clear();
+        prefix.put((byte) 0x08).put(typeOf(writeEntry));
+        varint(prefix.put((byte) 0x10), writeEntry.term());
+        varint(prefix.put((byte) 0x18), writeEntry.index());
+        var payload = writeEntry.payload().bytes();
+        if (payload.length > 0) varint(prefix.put((byte) 0x22), payload.length);
+        writeRecord(RecordFrame.ENTRY, prefix.position(), payload);
     }
 
-    void state(HardState state) throws IOException {
-        head.clear();
-        varint(head.put((byte) 0x08), state.currentTerm());
-        varint(head.put((byte) 0x10), state.votedFor());
-        varint(head.put((byte) 0x18), state.commitIndex());
-        record(RecordFrame.STATE, head.position(), NOTHING);
+    void writeHardState(HardState writeHardState) throws IOException {
+        prefix.clear();
+        varint(prefix.put((byte) 0x08), writeHardState.currentTerm());
+        varint(prefix.put((byte) 0x10), writeHardState.votedFor());
+        varint(prefix.put((byte) 0x18), writeHardState.commitIndex());
+        writeRecord(RecordFrame.STATE, prefix.position(), NOTHING);
     }
 
-    void mark(SnapshotMetadata mark) throws IOException {
-        var message = SnapshotMarkRecord.newBuilder().setIndex(mark.index()).setTerm(mark.term());
-        if (mark.index() > 0) { // spec FM-17
+    void writeSnapshot(SnapshotMetadata writeSnapshot) throws IOException {
+        var message =
+                SnapshotMarkRecord.newBuilder().setIndex(writeSnapshot.index()).setTerm(writeSnapshot.term());
+        if (writeSnapshot.index() > 0) { // spec FM-17
             message.setConfState(ConfState.newBuilder()
-                    .addAllVoters(mark.membership().voters())
-                    .addAllLearners(mark.membership().learners())
+                    .addAllVoters(writeSnapshot.membership().voters())
+                    .addAllLearners(writeSnapshot.membership().learners())
                     .setAutoLeave(false));
         }
-        record(RecordFrame.MARK, message.build().toByteArray());
+        writeRecord(RecordFrame.SNAPSHOT, message.build().toByteArray());
     }
 
-    private void record(int type, byte[] data) throws IOException {
-        record(type, 0, data);
+    private void writeRecord(int type, byte[] data) throws IOException {
+        writeRecord(type, 0, data);
     }
 
-    /** One record whose data is what was put into {@link #head}, then {@code rest}. */
-    private void record(int type, int headLength, byte[] rest) throws IOException {
-        crc.update(headBytes, 0, headLength);
+    /** One record whose data is what was put into {@link #prefix}, then {@code rest}. */
+    private void writeRecord(int type, int prefixLength, byte[] rest) throws IOException {
+        crc.update(prefixBytes, 0, prefixLength);
         crc.update(rest, 0, rest.length);
-        int dataBytes = headLength + rest.length;
+        int dataBytes = prefixLength + rest.length;
         int value = crc.value();
         int length = 4 + varintBytes(value & 0xFFFFFFFFL) + varintBytes(dataBytes) + dataBytes;
-        frame(length, type, value);
+        writeFrameHeader(length, type, value);
         varint(buffer.put((byte) 0x1a), dataBytes);
-        put(headBytes, headLength);
+        put(prefixBytes, prefixLength);
         put(rest, rest.length);
         pad(RecordFrame.padding(length));
     }
 
-    private void frame(int length, int type, int crcValue) throws IOException {
-        if (buffer.remaining() < MAX_FRAME_HEAD_BYTES) spill();
+    private void writeFrameHeader(int length, int type, int crcValue) throws IOException {
+        if (buffer.remaining() < MAX_FRAME_HEADER_BYTES) spill();
         buffer.putLong(RecordFrame.word(length));
         buffer.put((byte) 0x08).put((byte) type);
         varint(buffer.put((byte) 0x10), crcValue & 0xFFFFFFFFL);
@@ -161,8 +162,8 @@ final class SegmentWriter {
     }
 
     /** Spec FM-15. */
-    private static byte typeOf(Entry entry) {
-        return switch (entry.type()) {
+    private static byte typeOf(Entry writeEntry) {
+        return switch (writeEntry.type()) {
             case NORMAL -> 0;
             case CONF_CHANGE -> 1;
         };

@@ -19,7 +19,7 @@ final class TornWriteDetector {
     private TornWriteDetector() {}
 
     /** True if a sector that starts in this range is missing. */
-    static boolean sectorLost(FileWindow file, long from, long to) throws IOException {
+    static boolean isSectorLost(FileWindow file, long from, long to) throws IOException {
         for (long sector = sectorOf(from + SECTOR_BYTES - 1); sector < to; sector += SECTOR_BYTES) {
             if (file.isZero(sector, sector + SECTOR_BYTES)) return true;
         }

@@ -22,7 +22,7 @@ public final class Wal implements AutoCloseable {
     private final Path directory;
     private final WalOptions options;
     private final WalMetadata metadata;
-    private final SegmentPreallocator supply;
+    private final SegmentPreallocator preallocator;
     private final SegmentList segments;
     private final SegmentWriter writer;
     private @Nullable WalRecovery recovered;
@@ -31,7 +31,7 @@ public final class Wal implements AutoCloseable {
     /** [persistent] where the log ends: of the last entry or, if that is later, the last mark. */
     private long lastIndex;
     /** [persistent] index of the last mark: entries up to it may still be written, but are never read again. */
-    private long markIndex;
+    private long snapshotIndex;
 
     /** Size from which the last segment is cut. */
     private long segmentBytes;
@@ -61,9 +61,9 @@ public final class Wal implements AutoCloseable {
         this.metadata = opened.recovery().metadata();
         this.hardState = opened.recovery().hardState();
         this.lastIndex = opened.recovery().lastIndex();
-        this.markIndex = opened.recovery().mark().index();
+        this.snapshotIndex = opened.recovery().snapshot().index();
         this.segments = new SegmentList(environment.disk(), options, environment.failpoints(), opened.segments());
-        this.supply = new SegmentPreallocator(environment.disk(), directory, options, environment.failpoints());
+        this.preallocator = new SegmentPreallocator(environment.disk(), directory, options, environment.failpoints());
         this.segmentBytes = Math.min(segments.tail().file().size(), options.segmentBytes());
         this.writer = new SegmentWriter(segments.tail().file(), opened.endBytes(), opened.crc());
         this.extent = new Extent(segments.all(), opened.endBytes());
@@ -90,15 +90,15 @@ public final class Wal implements AutoCloseable {
     /**
      * Makes a new log, replacing a directory that holds none. It is built aside and appears complete or not at all (spec FM-26).
      *
-     * @param beginning first content of the log, without a mark
+     * @param initial first content of the log, without a mark
      */
     public static Wal create(
-            Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch beginning) {
+            Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch initial) {
         if (exists(environment.disk(), directory)) throw new IllegalStateException("there is a log in " + directory);
         try {
             var absolute = directory.toAbsolutePath();
-            createFiles(environment, absolute, metadata, options, beginning);
-            return new Wal(environment, absolute, options, opening(environment, absolute, options));
+            createFiles(environment, absolute, metadata, options, initial);
+            return new Wal(environment, absolute, options, openForAppend(environment, absolute, options));
         } catch (IOException e) {
             throw new WalWriteException("create", directory, e);
         }
@@ -113,9 +113,9 @@ public final class Wal implements AutoCloseable {
     public static Wal open(Environment environment, Path directory, WalOptions options) {
         try {
             var absolute = directory.toAbsolutePath();
-            var wal = new Wal(environment, absolute, options, opening(environment, absolute, options));
-            long markIndex = wal.recovered().mark().index();
-            wal.segments.release(markIndex, markIndex);
+            var wal = new Wal(environment, absolute, options, openForAppend(environment, absolute, options));
+            long snapshotIndex = wal.recovered().snapshot().index();
+            wal.segments.release(snapshotIndex, snapshotIndex);
             wal.extent = new Extent(wal.segments.all(), wal.extent.endBytes());
             return wal;
         } catch (IOException e) {
@@ -141,9 +141,9 @@ public final class Wal implements AutoCloseable {
      *
      * @throws CorruptWalException if these can not be read
      */
-    public static WalMetadata owner(Disk disk, Path directory) {
+    public static WalMetadata readMetadata(Disk disk, Path directory) {
         try {
-            return new WalOpener(disk, directory.toAbsolutePath()).readHead();
+            return new WalOpener(disk, directory.toAbsolutePath()).readMetadata();
         } catch (IOException e) {
             throw new WalWriteException("read", directory, e);
         }
@@ -160,7 +160,7 @@ public final class Wal implements AutoCloseable {
     }
 
     /** Gives the memory of {@link #recovered} back. */
-    public void forgetRecovered() {
+    public void releaseRecovered() {
         recovered = null;
     }
 
@@ -175,11 +175,11 @@ public final class Wal implements AutoCloseable {
         usable = false;
         try {
             write(batch);
-            if (owesSync(batch)) sync();
-            boolean mayCut = !batch.entries().isEmpty() || batch.hardState() != null;
-            if (batch.mark() != null) marked(batch.mark(), batch.keepFromIndex());
-            if (mayCut && writer.positionBytes() >= segmentBytes) cut();
-            else if (writer.positionBytes() >= segmentBytes / 4) supply.prepare(bytesPerSync());
+            if (requiresSync(batch)) sync();
+            boolean mayRollOver = !batch.entries().isEmpty() || batch.hardState() != null;
+            if (batch.snapshot() != null) onSnapshotWritten(batch.snapshot(), batch.keepFromIndex());
+            if (mayRollOver && writer.positionBytes() >= segmentBytes) rollOver();
+            else if (writer.positionBytes() >= segmentBytes / 4) preallocator.prepare(bytesPerSync());
             extent = new Extent(segments.all(), writer.positionBytes());
         } catch (IOException e) {
             throw new WalWriteException("append to", segments.tail().path(), writer.positionBytes(), e);
@@ -194,7 +194,7 @@ public final class Wal implements AutoCloseable {
             if (usable) {
                 usable = false;
                 segments.tail().file().sync();
-                supply.close();
+                preallocator.close();
             }
             segments.close();
         } catch (IOException e) {
@@ -208,31 +208,31 @@ public final class Wal implements AutoCloseable {
         environment.failpoints().hit(WalFailpoints.BEFORE_WRITE);
         for (var entry : batch.entries()) {
             Invariant.check(entry.index() <= lastIndex + 1, "wal-entries-without-gap", entry.index(), lastIndex);
-            lastIndex = Math.max(entry.index(), markIndex);
-            writer.entry(entry);
+            lastIndex = Math.max(entry.index(), snapshotIndex);
+            writer.writeEntry(entry);
         }
         // A mark ahead of the log, and the hard state that commits it, count only together.
-        boolean ahead = batch.mark() != null
+        boolean ahead = batch.snapshot() != null
                 && batch.entries().isEmpty()
-                && batch.mark().index() > hardState.commitIndex();
-        if (ahead) writeMark(batch.mark());
+                && batch.snapshot().index() > hardState.commitIndex();
+        if (ahead) writeSnapshot(batch.snapshot());
         if (batch.hardState() != null && !batch.hardState().equals(HardState.ZERO)) {
             hardState = batch.hardState();
-            writer.state(hardState);
+            writer.writeHardState(hardState);
         }
-        if (!ahead) writeMark(batch.mark());
+        if (!ahead) writeSnapshot(batch.snapshot());
         writer.flush();
-        options.metrics().writeNanos(environment.clock().nanoTime() - start);
+        options.metrics().recordWrite(environment.clock().nanoTime() - start);
         writtenBytes += writer.positionBytes() - before;
-        options.metrics().bytesWritten(writer.positionBytes() - before);
+        options.metrics().recordBytesWritten(writer.positionBytes() - before);
         environment.failpoints().hit(WalFailpoints.AFTER_WRITE);
     }
 
-    private void writeMark(@Nullable SnapshotMetadata mark) throws IOException {
-        if (mark == null) return;
-        markIndex = Math.max(markIndex, mark.index());
-        lastIndex = Math.max(lastIndex, markIndex);
-        writer.mark(mark);
+    private void writeSnapshot(@Nullable SnapshotMetadata snapshot) throws IOException {
+        if (snapshot == null) return;
+        snapshotIndex = Math.max(snapshotIndex, snapshot.index());
+        lastIndex = Math.max(lastIndex, snapshotIndex);
+        writer.writeSnapshot(snapshot);
     }
 
     /** 0 if too little was written to tell. */
@@ -240,8 +240,8 @@ public final class Wal implements AutoCloseable {
         return writtenBytes < segmentBytes / 8 ? 0 : writtenBytes / Math.max(1, syncs);
     }
 
-    private static boolean owesSync(WalBatch batch) {
-        return batch.mustSync() || batch.mark() != null || !batch.entries().isEmpty();
+    private static boolean requiresSync(WalBatch batch) {
+        return batch.mustSync() || batch.snapshot() != null || !batch.entries().isEmpty();
     }
 
     private void sync() throws IOException {
@@ -249,30 +249,30 @@ public final class Wal implements AutoCloseable {
         environment.failpoints().hit(WalFailpoints.IN_SYNC);
         segments.tail().file().sync();
         syncs++;
-        options.metrics().fsyncNanos(environment.clock().nanoTime() - start);
+        options.metrics().recordFsync(environment.clock().nanoTime() - start);
         environment.failpoints().hit(WalFailpoints.AFTER_SYNC);
     }
 
-    private void marked(SnapshotMetadata mark, long keepFromIndex) throws IOException {
-        environment.failpoints().hit(WalFailpoints.AFTER_MARK);
-        segments.release(mark.index(), keepFromIndex);
+    private void onSnapshotWritten(SnapshotMetadata snapshot, long keepFromIndex) throws IOException {
+        environment.failpoints().hit(WalFailpoints.AFTER_SNAPSHOT);
+        segments.release(snapshot.index(), keepFromIndex);
     }
 
     /** Goes on in a new segment (spec FM-25). It gets its name only after both it and the old one are durable. */
-    private void cut() throws IOException {
+    private void rollOver() throws IOException {
         var failpoints = environment.failpoints();
         var old = segments.tail();
         failpoints.hit(WalFailpoints.BEFORE_CUT_TRUNCATE);
         old.file().truncate(writer.positionBytes());
         old.file().sync();
 
-        var spare = supply.take();
+        var spare = preallocator.take();
         writer.moveTo(spare.file());
         segmentBytes = options.segmentBytes();
         writtenBytes = 0;
         syncs = 0;
-        writeHead(writer, metadata);
-        if (!hardState.equals(HardState.ZERO)) writer.state(hardState);
+        writeHeader(writer, metadata);
+        if (!hardState.equals(HardState.ZERO)) writer.writeHardState(hardState);
         writer.flush();
         failpoints.hit(WalFailpoints.AFTER_CUT_HEAD);
         spare.file().sync();
@@ -288,36 +288,36 @@ public final class Wal implements AutoCloseable {
     }
 
     private static void createFiles(
-            Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch beginning)
+            Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch initial)
             throws IOException {
         var disk = environment.disk();
-        var aside = directory.resolveSibling(directory.getFileName() + ".tmp");
-        disk.delete(aside);
-        disk.createDirectories(aside);
-        try (var file = disk.open(aside.resolve(SegmentName.FIRST.toString()))) {
+        var temporary = directory.resolveSibling(directory.getFileName() + ".tmp");
+        disk.delete(temporary);
+        disk.createDirectories(temporary);
+        try (var file = disk.open(temporary.resolve(SegmentName.FIRST.toString()))) {
             file.preallocate(options.firstSegmentBytes());
             var writer = new SegmentWriter(file, 0, 0);
-            writeHead(writer, metadata);
-            writer.mark(SnapshotMetadata.NONE);
-            for (var entry : beginning.entries()) writer.entry(entry);
-            if (beginning.hardState() != null) writer.state(beginning.hardState());
+            writeHeader(writer, metadata);
+            writer.writeSnapshot(SnapshotMetadata.NONE);
+            for (var entry : initial.entries()) writer.writeEntry(entry);
+            if (initial.hardState() != null) writer.writeHardState(initial.hardState());
             writer.flush();
             file.sync();
         }
-        disk.syncDirectory(aside);
+        disk.syncDirectory(temporary);
         disk.delete(directory);
         environment.failpoints().hit(WalFailpoints.BEFORE_CREATE_RENAME);
-        disk.rename(aside, directory);
+        disk.rename(temporary, directory);
         environment.failpoints().hit(WalFailpoints.AFTER_CREATE_RENAME);
         disk.syncDirectory(directory.resolveSibling("."));
     }
 
-    private static void writeHead(SegmentWriter writer, WalMetadata metadata) throws IOException {
-        writer.chain();
-        writer.metadata(metadata);
+    private static void writeHeader(SegmentWriter writer, WalMetadata metadata) throws IOException {
+        writer.writeCrc();
+        writer.writeMetadata(metadata);
     }
 
-    private static WalOpener.Opened opening(Environment environment, Path directory, WalOptions options)
+    private static WalOpener.Opened openForAppend(Environment environment, Path directory, WalOptions options)
             throws IOException {
         return new WalOpener(environment.disk(), directory).openForAppend(options, environment.failpoints());
     }

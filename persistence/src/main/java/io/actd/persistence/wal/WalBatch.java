@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entries in index order; an index already present replaces it and everything behind it (spec FM-22)
  * @param hardState written behind the entries, null if unchanged
- * @param mark a snapshot mark, written last; segments wholly before it may go (spec FM-28)
+ * @param snapshot a snapshot mark, written last; segments wholly before it may go (spec FM-28)
  * @param mustSync false if only the commit index moved: then no sync is owed (spec FM-23)
  * @param keepFromIndex entries from there on may still be read back, although the mark covers them
  */
 public record WalBatch(
         List<Entry> entries,
         @Nullable HardState hardState,
-        @Nullable SnapshotMetadata mark,
+        @Nullable SnapshotMetadata snapshot,
         boolean mustSync,
         long keepFromIndex) {
     /** A batch whose mark lets go of all entries that it covers. */
     public WalBatch(
-            List<Entry> entries, @Nullable HardState hardState, @Nullable SnapshotMetadata mark, boolean mustSync) {
-        this(entries, hardState, mark, mustSync, Long.MAX_VALUE);
+            List<Entry> entries, @Nullable HardState hardState, @Nullable SnapshotMetadata snapshot, boolean mustSync) {
+        this(entries, hardState, snapshot, mustSync, Long.MAX_VALUE);
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.persistence.wal;
 
-import io.actd.persistence.wal.SegmentReader.Found.Good;
+import io.actd.persistence.wal.SegmentReader.ReadResult.Valid;
 import io.actd.raft.Entry;
 import io.actd.raft.EntryId;
 import java.io.IOException;
@@ -23,18 +23,18 @@ public final class WalEntryReader {
      *
      * @param entries empty if the log no longer has the entries asked for
      */
-    public record Found(EntryId previous, List<Entry> entries) {
-        static final Found NOTHING = new Found(EntryId.ZERO, List.of());
+    public record Result(EntryId previous, List<Entry> entries) {
+        static final Result EMPTY = new Result(EntryId.ZERO, List.of());
     }
 
     /** Where a record begins, with the checksum of the log before it. */
-    private record Place(long segment, long offset, int crc) {}
+    private record Position(long segment, long offset, int crc) {}
 
     /** How many positions of readers are remembered: more than there are members. */
-    private static final int MOST_PLACES = 16;
+    private static final int MAX_CACHED_POSITIONS = 16;
 
     private final Wal wal;
-    private final Map<Long, Place> places = new LinkedHashMap<>();
+    private final Map<Long, Position> positions = new LinkedHashMap<>();
 
     public WalEntryReader(Wal wal) {
         this.wal = wal;
@@ -47,41 +47,41 @@ public final class WalEntryReader {
      * @throws IOException if the disk fails, or the log lets go of the segment meanwhile
      * @throws CorruptWalException if a record is not what was written
      */
-    public Found read(long from, long to, int maxBytes) throws IOException {
+    public Result read(long from, long to, int maxBytes) throws IOException {
         var extent = wal.extent();
-        var place = places.remove(from - 1);
-        if (place == null) place = startOf(extent, from - 1);
-        if (place == null) return Found.NOTHING;
+        var position = positions.remove(from - 1);
+        if (position == null) position = startOf(extent, from - 1);
+        if (position == null) return Result.EMPTY;
         var scan = new Scan(from, to, maxBytes);
         var crc = new Crc32c();
         for (var segment : extent.segments()) {
             long sequence = segment.name().sequence();
-            if (sequence < place.segment()) continue;
-            boolean first = sequence == place.segment();
-            if (first) crc.startFrom(place.crc());
+            if (sequence < position.segment()) continue;
+            boolean first = sequence == position.segment();
+            if (first) crc.startFrom(position.crc());
             long size = sequence == extent.segments().getLast().name().sequence()
                     ? extent.endBytes()
                     : segment.file().size();
-            var reader = new SegmentReader(segment, size, first ? place.offset() : 0, crc, first);
-            if (scan.endsIn(segment, reader, crc)) break;
+            var reader = new SegmentReader(segment, size, first ? position.offset() : 0, crc, first);
+            if (scan.scanSegment(segment, reader, crc)) break;
         }
         return remember(scan);
     }
 
-    private Found remember(Scan scan) {
-        if (scan.entries.isEmpty()) return Found.NOTHING;
-        if (places.size() >= MOST_PLACES)
-            places.remove(places.keySet().iterator().next());
-        places.put(scan.entries.getLast().index(), scan.places.getLast());
-        return new Found(scan.ids.getFirst(), List.copyOf(scan.entries));
+    private Result remember(Scan scan) {
+        if (scan.entries.isEmpty()) return Result.EMPTY;
+        if (positions.size() >= MAX_CACHED_POSITIONS)
+            positions.remove(positions.keySet().iterator().next());
+        positions.put(scan.entries.getLast().index(), scan.positions.getLast());
+        return new Result(scan.ids.getFirst(), List.copyOf(scan.entries));
     }
 
     /** The beginning of the last segment that began before that entry was last written. */
-    private static @Nullable Place startOf(Wal.Extent extent, long index) {
-        Place start = null;
+    private static @Nullable Position startOf(Wal.Extent extent, long index) {
+        Position start = null;
         for (var segment : extent.segments()) {
             if (segment.name().firstIndex() <= index)
-                start = new Place(segment.name().sequence(), 0, 0);
+                start = new Position(segment.name().sequence(), 0, 0);
         }
         return start;
     }
@@ -98,7 +98,7 @@ public final class WalEntryReader {
         /** The first of those wanted, with their places. */
         private final ArrayList<Entry> entries = new ArrayList<>();
 
-        private final ArrayList<Place> places = new ArrayList<>();
+        private final ArrayList<Position> positions = new ArrayList<>();
 
         /** Bytes of {@link #entries}. */
         private long bytes;
@@ -110,17 +110,18 @@ public final class WalEntryReader {
         }
 
         /** Reads the segment; true if nothing behind it is needed. */
-        boolean endsIn(Segment segment, SegmentReader reader, Crc32c crc) throws IOException {
+        boolean scanSegment(Segment segment, SegmentReader reader, Crc32c crc) throws IOException {
             int before = crc.value();
-            while (reader.next() instanceof Good record) {
+            while (reader.next() instanceof Valid record) {
                 switch (record.type()) {
                     case RecordFrame.ENTRY -> {
                         var entry = RecordDecoder.entry(segment.path(), record);
                         if (ids.isEmpty() && entry.index() >= from) return true; // a received store took their place
-                        add(entry, new Place(segment.name().sequence(), record.offset(), before));
+                        add(entry, new Position(segment.name().sequence(), record.offset(), before));
                     }
-                    case RecordFrame.MARK ->
-                        mark(RecordDecoder.mark(segment.path(), record).id());
+                    case RecordFrame.SNAPSHOT ->
+                        onSnapshot(
+                                RecordDecoder.snapshot(segment.path(), record).id());
                     case RecordFrame.STATE -> {
                         long committed =
                                 RecordDecoder.state(segment.path(), record).commitIndex();
@@ -133,7 +134,7 @@ public final class WalEntryReader {
             return false;
         }
 
-        private void add(Entry entry, Place place) {
+        private void add(Entry entry, Position position) {
             long known = entry.index() - (from - 1);
             if (known < 0) {
                 ids.clear();
@@ -145,7 +146,7 @@ public final class WalEntryReader {
             boolean fits = entries.isEmpty() || bytes + entry.sizeBytes() <= maxBytes;
             if (known == entries.size() + 1 && entry.index() <= to && fits) {
                 entries.add(entry);
-                places.add(place);
+                positions.add(position);
                 bytes += entry.sizeBytes();
             }
         }
@@ -153,7 +154,7 @@ public final class WalEntryReader {
         private void dropReplaced() {
             while (!entries.isEmpty() && !has(entries.getLast().id())) {
                 bytes -= entries.removeLast().sizeBytes();
-                places.removeLast();
+                positions.removeLast();
             }
         }
 
@@ -163,11 +164,11 @@ public final class WalEntryReader {
         }
 
         /** §7: if the log does not have what a mark speaks of, a store of the leader was installed, and all before is void. */
-        private void mark(EntryId mark) {
-            if (mark.index() < from - 1 || has(mark)) return;
+        private void onSnapshot(EntryId onSnapshot) {
+            if (onSnapshot.index() < from - 1 || has(onSnapshot)) return;
             ids.clear();
             dropReplaced();
-            if (mark.index() == from - 1) ids.add(mark);
+            if (onSnapshot.index() == from - 1) ids.add(onSnapshot);
         }
 
         /** True if nothing can be added, unless some of it is replaced. */

@@ -10,7 +10,7 @@ public final class WalFailpoints {
     public static final String AFTER_WRITE = "wal-after-write-before-sync";
     public static final String IN_SYNC = "wal-in-sync";
     public static final String AFTER_SYNC = "wal-after-sync";
-    public static final String AFTER_MARK = "wal-after-mark";
+    public static final String AFTER_SNAPSHOT = "wal-after-mark";
     public static final String BEFORE_CUT_TRUNCATE = "wal-before-cut-truncate";
     public static final String AFTER_CUT_HEAD = "wal-after-cut-head-before-sync";
     public static final String BEFORE_CUT_RENAME = "wal-before-cut-rename";
@@ -29,7 +29,7 @@ public final class WalFailpoints {
             AFTER_WRITE,
             IN_SYNC,
             AFTER_SYNC,
-            AFTER_MARK,
+            AFTER_SNAPSHOT,
             BEFORE_CUT_TRUNCATE,
             AFTER_CUT_HEAD,
             BEFORE_CUT_RENAME,

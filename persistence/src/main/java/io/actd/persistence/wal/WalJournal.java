@@ -72,7 +72,7 @@ public final class WalJournal extends AsyncWriteJournal {
             }
             sequenceNr = batches.size();
             toReplay = null;
-            wal().forgetRecovered();
+            wal().releaseRecovered();
             return Futures.successful(null);
         } catch (RuntimeException e) {
             return Futures.failed(e);

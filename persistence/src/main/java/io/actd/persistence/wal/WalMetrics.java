@@ -5,11 +5,11 @@ public interface WalMetrics {
     WalMetrics NONE = new WalMetrics() {};
 
     /** One sync of the tail segment that a batch waited for. */
-    default void fsyncNanos(long nanos) {}
+    default void recordFsync(long nanos) {}
 
     /** One hand-over of a batch to the operating system. */
-    default void writeNanos(long nanos) {}
+    default void recordWrite(long nanos) {}
 
     /** Bytes of that hand-over, frames included. */
-    default void bytesWritten(long bytes) {}
+    default void recordBytesWritten(long bytes) {}
 }

@@ -2,7 +2,7 @@ package io.actd.persistence.wal;
 
 import io.actd.persistence.environment.Disk;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.wal.SegmentReader.Found;
+import io.actd.persistence.wal.SegmentReader.ReadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class WalOpener {
      */
     record Opened(WalRecovery recovery, List<Segment> segments, long endBytes, int crc) {}
 
-    private record Ending(long endBytes, Found.@Nullable Torn torn, boolean zeroBehind) {}
+    private record ScanResult(long endBytes, ReadResult.@Nullable Torn torn, boolean zeroFilled) {}
 
     private final Disk disk;
     private final Path directory;
@@ -48,17 +48,17 @@ final class WalOpener {
     }
 
     /** Reads the head of the first segment, and nothing behind it. */
-    WalMetadata readHead() throws IOException {
+    WalMetadata readMetadata() throws IOException {
         var name = segmentNames(disk, directory).getFirst();
         var path = directory.resolve(name.toString());
         try (var file = disk.openReadOnly(path)) {
             var reader = new SegmentReader(new Segment(name, path, file), crc, true, false);
             replay.startSegment(path);
-            while (!replay.headComplete()) {
+            while (!replay.isHeaderComplete()) {
                 switch (reader.next()) {
-                    case Found.Good record -> replay.accept(record);
-                    case Found.End(long offset) -> checkHead(path, offset);
-                    case Found.Torn torn -> checkHead(path, torn.offset());
+                    case ReadResult.Valid record -> replay.accept(record);
+                    case ReadResult.End(long offset) -> checkHeader(path, offset);
+                    case ReadResult.Torn torn -> checkHeader(path, torn.offset());
                 }
             }
             return replay.metadata();
@@ -70,8 +70,8 @@ final class WalOpener {
         var segments = new ArrayList<Segment>();
         try {
             openAll(segments, false);
-            var ending = scan(segments);
-            return replay.finish(ending.endBytes());
+            var scanResult = scan(segments);
+            return replay.finish(scanResult.endBytes());
         } finally {
             closeAll(segments);
         }
@@ -83,16 +83,16 @@ final class WalOpener {
         boolean opened = false;
         try {
             openAll(segments, true);
-            var ending = scan(segments);
-            var recovery = replay.finish(ending.endBytes());
+            var scanResult = scan(segments);
+            var recovery = replay.finish(scanResult.endBytes());
             var tail = segments.getLast();
-            if (ending.torn() != null) repair(tail, ending.torn(), failpoints);
-            prepareEnd(tail, ending, options);
-            writeAgain(tail, ending.endBytes());
+            if (scanResult.torn() != null) repair(tail, scanResult.torn(), failpoints);
+            prepareTail(tail, scanResult, options);
+            rewrite(tail, scanResult.endBytes());
             failpoints.hit(WalFailpoints.AFTER_WRITE_AGAIN);
-            keep(tail);
+            makeDurable(tail);
             opened = true;
-            return new Opened(recovery, segments, ending.endBytes(), crc.value());
+            return new Opened(recovery, segments, scanResult.endBytes(), crc.value());
         } finally {
             if (!opened) closeAll(segments);
         }
@@ -113,39 +113,39 @@ final class WalOpener {
         if (into.isEmpty()) throw new IOException("no log in " + directory);
     }
 
-    private Ending scan(List<Segment> segments) throws IOException {
+    private ScanResult scan(List<Segment> segments) throws IOException {
         for (int i = 0; i < segments.size() - 1; i++) {
             scan(segments.get(i), i == 0, false);
         }
         return scan(segments.getLast(), segments.size() == 1, true);
     }
 
-    private Ending scan(Segment segment, boolean first, boolean last) throws IOException {
+    private ScanResult scan(Segment segment, boolean first, boolean last) throws IOException {
         var reader = new SegmentReader(segment, crc, first, last);
         replay.startSegment(segment.path());
         while (true) {
             switch (reader.next()) {
-                case Found.Good record -> replay.accept(record);
-                case Found.End(long offset) -> {
-                    checkHead(segment.path(), offset);
-                    return new Ending(offset, null, !last || reader.isZeroFrom(offset));
+                case ReadResult.Valid record -> replay.accept(record);
+                case ReadResult.End(long offset) -> {
+                    checkHeader(segment.path(), offset);
+                    return new ScanResult(offset, null, !last || reader.isZeroFrom(offset));
                 }
-                case Found.Torn torn -> {
-                    checkHead(segment.path(), torn.offset());
-                    return new Ending(torn.offset(), torn, false);
+                case ReadResult.Torn torn -> {
+                    checkHeader(segment.path(), torn.offset());
+                    return new ScanResult(torn.offset(), torn, false);
                 }
             }
         }
     }
 
     /** Refuses a segment without a head: a segment gets its name after its head is durable, so no crash can cause that. */
-    private void checkHead(Path segment, long offset) {
-        if (!replay.headComplete())
+    private void checkHeader(Path segment, long offset) {
+        if (!replay.isHeaderComplete())
             throw new CorruptWalException(segment, offset, "the head of the segment is missing");
     }
 
     /** Spec FM-34. */
-    private void repair(Segment tail, Found.Torn torn, Failpoints failpoints) throws IOException {
+    private void repair(Segment tail, ReadResult.Torn torn, Failpoints failpoints) throws IOException {
         var copy = directory.resolve(tail.name() + ".broken");
         LOG.warn(
                 "the end of {} was torn by a crash: cut at byte {} ({}), kept a copy in {}",
@@ -169,10 +169,10 @@ final class WalOpener {
     }
 
     /** Spec FM-32. */
-    private static void prepareEnd(Segment tail, Ending ending, WalOptions options) throws IOException {
-        if (!ending.zeroBehind()) tail.file().truncate(ending.endBytes());
-        boolean beginning = ending.endBytes() < options.firstSegmentBytes();
-        tail.file().preallocate(beginning ? options.firstSegmentBytes() : options.segmentBytes());
+    private static void prepareTail(Segment tail, ScanResult scanResult, WalOptions options) throws IOException {
+        if (!scanResult.zeroFilled()) tail.file().truncate(scanResult.endBytes());
+        boolean initial = scanResult.endBytes() < options.firstSegmentBytes();
+        tail.file().preallocate(initial ? options.firstSegmentBytes() : options.segmentBytes());
     }
 
     /**
@@ -180,7 +180,7 @@ final class WalOpener {
      * sync would write them. So the records that were read are written once more, at their places. The segments before are
      * durable: the last one got its name after them.
      */
-    private static void writeAgain(Segment tail, long endBytes) throws IOException {
+    private static void rewrite(Segment tail, long endBytes) throws IOException {
         var bytes = ByteBuffer.allocate((int) Math.min(COPY_BYTES, endBytes));
         for (long at = 0; at < endBytes; at += bytes.limit()) {
             bytes.clear().limit((int) Math.min(bytes.capacity(), endBytes - at));
@@ -193,7 +193,7 @@ final class WalOpener {
      * From now on everything that was read counts as durable. A process that was killed may have left it to the operating
      * system alone: records it never synced, and a segment renamed in a directory it never synced (D16).
      */
-    private void keep(Segment tail) throws IOException {
+    private void makeDurable(Segment tail) throws IOException {
         tail.file().sync();
         disk.syncDirectory(directory);
         disk.syncDirectory(directory.resolveSibling("."));

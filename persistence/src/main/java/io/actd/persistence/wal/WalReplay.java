@@ -1,6 +1,6 @@
 package io.actd.persistence.wal;
 
-import io.actd.persistence.wal.SegmentReader.Found.Good;
+import io.actd.persistence.wal.SegmentReader.ReadResult.Valid;
 import io.actd.protocol.wal.Metadata;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
@@ -29,9 +29,9 @@ final class WalReplay {
 
     private @Nullable WalMetadata metadata;
     private HardState hardState = HardState.ZERO;
-    private @Nullable SnapshotMetadata mark;
-    private final List<SnapshotMetadata> uncommittedMarks = new ArrayList<>();
-    private final Map<Long, Long> termsOfMarks = new HashMap<>();
+    private @Nullable SnapshotMetadata snapshot;
+    private final List<SnapshotMetadata> uncommittedSnapshots = new ArrayList<>();
+    private final Map<Long, Long> snapshotTerms = new HashMap<>();
     private final List<Entry> entries = new ArrayList<>();
     private @Nullable CorruptWalException gap;
     private Expect expect = Expect.CRC;
@@ -44,23 +44,23 @@ final class WalReplay {
     }
 
     /** True once the head of the current segment has been seen. */
-    boolean headComplete() {
+    boolean isHeaderComplete() {
         return expect == Expect.ANY;
     }
 
-    void accept(Good record) throws IOException {
+    void accept(Valid record) throws IOException {
         var expected = expect;
         if (expected == Expect.CRC && record.type() != RecordFrame.CRC)
-            throw damaged(record, "no checksum at the head");
+            throw corruption(record, "no checksum at the head");
         if (expected == Expect.METADATA && record.type() != RecordFrame.METADATA)
-            throw damaged(record, "no metadata at the head");
+            throw corruption(record, "no metadata at the head");
         switch (record.type()) {
             case RecordFrame.METADATA -> metadata(record);
             case RecordFrame.ENTRY -> entry(record);
             case RecordFrame.STATE -> state(record);
             case RecordFrame.CRC -> {}
-            case RecordFrame.MARK -> mark(record);
-            default -> throw damaged(record, "unknown record type " + record.type());
+            case RecordFrame.SNAPSHOT -> snapshot(record);
+            default -> throw corruption(record, "unknown record type " + record.type());
         }
         if (expected != Expect.ANY) expect = expected == Expect.CRC ? Expect.METADATA : Expect.ANY;
     }
@@ -73,15 +73,16 @@ final class WalReplay {
     /** The content of the log, which ends at {@code offset} of the current segment. */
     WalRecovery finish(long offset) {
         if (metadata == null) throw new CorruptWalException(path, offset, "no metadata");
-        if (mark == null) throw new CorruptWalException(path, offset, "no snapshot mark within the committed entries");
+        if (snapshot == null)
+            throw new CorruptWalException(path, offset, "no snapshot mark within the committed entries");
         long firstIndex =
-                entries.isEmpty() ? mark.index() + 1 : entries.getFirst().index();
-        if (firstIndex > mark.index() + 1) {
+                entries.isEmpty() ? snapshot.index() + 1 : entries.getFirst().index();
+        if (firstIndex > snapshot.index() + 1) {
             if (gap != null) throw gap;
             throw new CorruptWalException(
-                    path, offset, "entries start at " + firstIndex + ", the last mark is at " + mark.index());
+                    path, offset, "entries start at " + firstIndex + ", the last mark is at " + snapshot.index());
         }
-        var recovery = new WalRecovery(metadata, hardState, mark, entries);
+        var recovery = new WalRecovery(metadata, hardState, snapshot, entries);
         if (hardState.commitIndex() > recovery.lastIndex()) { // spec FM-35
             throw new CorruptWalException(
                     path,
@@ -91,33 +92,33 @@ final class WalReplay {
         return recovery;
     }
 
-    private void metadata(Good record) throws IOException {
+    private void metadata(Valid record) throws IOException {
         var message = RecordDecoder.message(path, record, Metadata.parser());
         var read = new WalMetadata(message.getNodeID(), message.getClusterID());
-        if (metadata != null && !metadata.equals(read)) throw damaged(record, "metadata differ from those before");
+        if (metadata != null && !metadata.equals(read)) throw corruption(record, "metadata differ from those before");
         metadata = read;
     }
 
-    private void state(Good record) throws IOException {
+    private void state(Valid record) throws IOException {
         hardState = RecordDecoder.state(path, record);
-        for (var candidate : uncommittedMarks) {
+        for (var candidate : uncommittedSnapshots) {
             if (candidate.index() <= hardState.commitIndex()) adopt(candidate);
         }
-        uncommittedMarks.removeIf(candidate -> candidate.index() <= hardState.commitIndex());
+        uncommittedSnapshots.removeIf(candidate -> candidate.index() <= hardState.commitIndex());
     }
 
-    private void mark(Good record) throws IOException {
-        var read = RecordDecoder.mark(path, record);
-        var earlierTerm = termsOfMarks.putIfAbsent(read.index(), read.term());
+    private void snapshot(Valid record) throws IOException {
+        var read = RecordDecoder.snapshot(path, record);
+        var earlierTerm = snapshotTerms.putIfAbsent(read.index(), read.term());
         if (earlierTerm != null && earlierTerm != read.term())
-            throw damaged(record, "mark at index " + read.index() + " has another term than before");
+            throw corruption(record, "mark at index " + read.index() + " has another term than before");
         if (read.index() <= hardState.commitIndex()) adopt(read);
-        else uncommittedMarks.add(read);
+        else uncommittedSnapshots.add(read);
     }
 
     private void adopt(SnapshotMetadata committed) {
-        if (mark != null && committed.index() < mark.index()) return;
-        mark = committed;
+        if (snapshot != null && committed.index() < snapshot.index()) return;
+        snapshot = committed;
         int covered = 0;
         while (covered < entries.size() && entries.get(covered).index() <= committed.index()) covered++;
         var last = covered == 0 ? null : entries.get(covered - 1);
@@ -126,13 +127,13 @@ final class WalReplay {
         entries.subList(0, otherEntry ? entries.size() : covered).clear();
     }
 
-    private void entry(Good record) throws IOException {
+    private void entry(Valid record) throws IOException {
         var entry = RecordDecoder.entry(path, record);
-        if (mark != null && entry.index() <= mark.index()) return;
+        if (snapshot != null && entry.index() <= snapshot.index()) return;
         if (!entries.isEmpty()) {
             long known = entry.index() - entries.getFirst().index();
             if (known > entries.size()) {
-                gap = damaged(
+                gap = corruption(
                         record,
                         "entry " + entry.index() + " follows entry "
                                 + entries.getLast().index());
@@ -143,7 +144,7 @@ final class WalReplay {
         entries.add(entry);
     }
 
-    private CorruptWalException damaged(Good record, String reason) {
-        return RecordDecoder.damaged(path, record, reason);
+    private CorruptWalException corruption(Valid record, String reason) {
+        return RecordDecoder.corruption(path, record, reason);
     }
 }

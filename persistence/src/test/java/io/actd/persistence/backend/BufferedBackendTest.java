@@ -10,8 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.actd.persistence.environment.Clock;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
-import io.actd.persistence.backend.Backend;
-import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.testkit.MemoryBackend;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,27 +36,27 @@ final class BufferedBackendTest {
             BUCKETS.forEach(bucket -> buckets.add(new TreeMap<>(Arrays::compareUnsigned)));
         }
 
-        NavigableMap<byte[], byte[]> rows(Bucket bucket) {
+        NavigableMap<byte[], byte[]> records(Bucket bucket) {
             return buckets.get(BUCKETS.indexOf(bucket));
         }
     }
 
     @Test
-    void randomRows_onMemory_readAsAPlainMap() {
+    void randomOperationsInMemory_matchAPlainMap() {
         for (long seed = 1; seed <= 200; seed++) run(seed, new MemoryBackend());
     }
 
     @Test
-    void randomRows_onLevelDb_readAsAPlainMap(@TempDir Path directory) {
+    void randomOperationsOnLevelDb_matchAPlainMap(@TempDir Path directory) {
         for (long seed = 1; seed <= 3; seed++) {
             run(seed, LevelDbBackend.open(directory.resolve("db" + seed), Clock.system(), new SystemDisk()));
         }
     }
 
-    private static void run(long seed, Backend engine) {
+    private static void run(long seed, Backend delegate) {
         var random = new Random(seed);
         var model = new Model();
-        try (var backend = new BufferedBackend(engine, new Failpoints())) {
+        try (var backend = new BufferedBackend(delegate, new Failpoints())) {
             BufferedBackend.Flush flush = null;
             for (int i = 0; i < 300; i++) {
                 var bucket = BUCKETS.get(random.nextInt(BUCKETS.size()));
@@ -66,7 +64,7 @@ final class BufferedBackendTest {
                 switch (random.nextInt(8)) {
                     case 0 -> {
                         backend.delete(bucket, key);
-                        model.rows(bucket).remove(key);
+                        model.records(bucket).remove(key);
                     }
                     case 1 -> {
                         if (flush == null) {
@@ -76,13 +74,13 @@ final class BufferedBackendTest {
                             flush = null;
                         }
                     }
-                    case 2 -> assertArrayEquals(model.rows(bucket).get(key), backend.get(bucket, key));
+                    case 2 -> assertArrayEquals(model.records(bucket).get(key), backend.get(bucket, key));
                     case 3 -> assertSameScan(backend, model, bucket, random);
                     default -> {
                         var value = new byte[random.nextInt(3)];
                         random.nextBytes(value);
                         backend.put(bucket, key, value);
-                        model.rows(bucket).put(key, value);
+                        model.records(bucket).put(key, value);
                     }
                 }
             }
@@ -101,25 +99,25 @@ final class BufferedBackendTest {
         var from = key(random, random.nextInt(300));
         byte @Nullable [] to = random.nextBoolean() ? null : key(random, random.nextInt(300));
         var expected = new ArrayList<String>();
-        var seen = new ArrayList<String>();
-        var left = new TreeMap<byte[], byte[]>(model.rows(bucket));
+        var current = new ArrayList<String>();
+        var left = new TreeMap<byte[], byte[]>(model.records(bucket));
         left.headMap(from, false).clear();
         if (to != null) left.tailMap(to, true).clear();
-        try (var rows = backend.scan(bucket, from, to)) {
-            while (rows.next()) {
-                seen.add(text(rows.key(), rows.value()));
+        try (var records = backend.scan(bucket, from, to)) {
+            while (records.next()) {
+                current.add(text(records.key(), records.value()));
                 var first = left.pollFirstEntry();
                 expected.add(first == null ? "none" : text(first.getKey(), first.getValue()));
                 if (random.nextInt(4) == 0) {
                     var target = key(random, random.nextInt(300));
                     if (Arrays.compareUnsigned(target, from) < 0) continue;
-                    rows.seek(target);
+                    records.seek(target);
                     left.headMap(target, false).clear();
                 }
             }
         }
         if (!left.isEmpty()) expected.add("more");
-        assertEquals(expected, seen);
+        assertEquals(expected, current);
     }
 
     private static String text(byte[] key, byte[] value) {
@@ -128,34 +126,34 @@ final class BufferedBackendTest {
 
     @Test
     void crash_losesWhatWasNotFlushedAndNothingElse() {
-        var engine = new MemoryBackend();
-        var backend = new BufferedBackend(engine, new Failpoints());
+        var delegate = new MemoryBackend();
+        var backend = new BufferedBackend(delegate, new Failpoints());
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
         backend.put(Bucket.META, bytes("a"), bytes("2"));
         var cut = Objects.requireNonNull(backend.beginFlush());
         backend.put(Bucket.META, bytes("a"), bytes("3"));
         assertTrue(backend.bufferedBytes() > 0);
-        engine.crash();
-        assertArrayEquals(bytes("1"), new BufferedBackend(engine, new Failpoints()).get(Bucket.META, bytes("a")));
+        delegate.crash();
+        assertArrayEquals(bytes("1"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
         assertThrows(IllegalStateException.class, backend::beginFlush);
         cut.run();
-        engine.crash();
-        assertArrayEquals(bytes("2"), new BufferedBackend(engine, new Failpoints()).get(Bucket.META, bytes("a")));
+        delegate.crash();
+        assertArrayEquals(bytes("2"), new BufferedBackend(delegate, new Failpoints()).get(Bucket.META, bytes("a")));
     }
 
     @Test
-    void flushed_showsTheLastCutOnly() {
+    void flushedView_showsOnlyTheLastFlush() {
         var backend = new BufferedBackend(new MemoryBackend(), new Failpoints());
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
         backend.put(Bucket.META, bytes("a"), bytes("2"));
-        try (var view = backend.flushed()) {
+        try (var view = backend.flushedView()) {
             flush(backend);
-            try (var rows = view.scan(Bucket.META, new byte[0], null)) {
-                assertTrue(rows.next());
-                assertArrayEquals(bytes("1"), rows.value());
-                assertFalse(rows.next());
+            try (var records = view.scan(Bucket.META, new byte[0], null)) {
+                assertTrue(records.next());
+                assertArrayEquals(bytes("1"), records.value());
+                assertFalse(records.next());
             }
         }
         assertNull(backend.beginFlush());
@@ -163,17 +161,18 @@ final class BufferedBackendTest {
     }
 
     @Test
-    void failpoints_standOnBothSidesOfAFlush() {
-        var engine = new MemoryBackend();
+    void flush_hitsFailpointsBeforeAndAfterTheWrite() {
+        var delegate = new MemoryBackend();
         var failpoints = new Failpoints();
-        var seen = new ArrayList<String>();
-        var backend = new BufferedBackend(engine, failpoints);
+        var current = new ArrayList<String>();
+        var backend = new BufferedBackend(delegate, failpoints);
         for (var name : List.of("backend-before-flush", "backend-after-flush")) {
-            failpoints.arm(name, hit -> seen.add(hit + (engine.get(Bucket.META, bytes("a")) == null ? " -" : " +")));
+            failpoints.arm(
+                    name, hit -> current.add(hit + (delegate.get(Bucket.META, bytes("a")) == null ? " -" : " +")));
         }
         backend.put(Bucket.META, bytes("a"), bytes("1"));
         flush(backend);
-        assertEquals(List.of("backend-before-flush -", "backend-after-flush +"), seen);
+        assertEquals(List.of("backend-before-flush -", "backend-after-flush +"), current);
     }
 
     @Test

@@ -39,30 +39,30 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(StorageEngine.class)
 final class LevelDbBackendTest {
-    private final StorageEngine library;
+    private final StorageEngine engine;
 
     @TempDir
     Path directory;
 
-    LevelDbBackendTest(StorageEngine library) {
-        this.library = library;
+    LevelDbBackendTest(StorageEngine engine) {
+        this.engine = engine;
     }
 
-    private LevelDbBackend open(Path db, Disk disk, Duration closePatience) {
-        return LevelDbBackend.open(db, Clock.system(), disk, closePatience, library, library::open);
+    private LevelDbBackend open(Path db, Disk disk, Duration closeTimeout) {
+        return LevelDbBackend.open(db, Clock.system(), disk, closeTimeout, engine, engine::open);
     }
 
     @Test
-    void rows_surviveManyOpenings_withTheLibraryThatMadeThem() {
+    void repeatedReopen_detectsTheEngineAndKeepsRecords() {
         var model = new TreeMap<String, String>();
         for (int round = 0; round < 6; round++) {
             // Named at first, found out from then on.
-            var wanted = round == 0 ? Optional.of(library) : Optional.<StorageEngine>empty();
-            var backend = LevelDbBackend.open(directory.resolve("db"), Clock.system(), new SystemDisk(), wanted);
-            try (var rows = backend.scan(Bucket.KEY, new byte[0], null)) {
-                var seen = new TreeMap<String, String>();
-                while (rows.next()) seen.put(text(rows.key()), text(rows.value()));
-                assertEquals(model, seen);
+            var requested = round == 0 ? Optional.of(engine) : Optional.<StorageEngine>empty();
+            var backend = LevelDbBackend.open(directory.resolve("db"), Clock.system(), new SystemDisk(), requested);
+            try (var records = backend.scan(Bucket.KEY, new byte[0], null)) {
+                var current = new TreeMap<String, String>();
+                while (records.next()) current.put(text(records.key()), text(records.value()));
+                assertEquals(model, current);
             }
             for (int i = 0; i < 500; i++) {
                 var key = "k" + (i * 7919 + round) % 1000;
@@ -76,7 +76,7 @@ final class LevelDbBackendTest {
 
     /** Covers data blocks, the index block and the footer. */
     @Test
-    void damagedTable_failsOrReturnsEveryRow() throws IOException {
+    void corruptTable_failsOrReturnsEveryRecord() throws IOException {
         var value = "v".repeat(3000);
         var batch = new WriteBatch();
         for (int i = 0; i < 8; i++) batch.put(Bucket.KEY, bytes("k" + i), bytes(value));
@@ -92,17 +92,17 @@ final class LevelDbBackendTest {
         var data = IntStream.of(1000, 7000, 13_000, 19_000);
         // RocksDB opens slowly, and verifies its index blocks itself.
         var indexAndFooter =
-                IntStream.range(content.length - (library == StorageEngine.LEVELDB ? 160 : 0), content.length);
+                IntStream.range(content.length - (engine == StorageEngine.LEVELDB ? 160 : 0), content.length);
         int failures = 0;
         for (int at : IntStream.concat(data, indexAndFooter).toArray()) {
-            var damaged = content.clone();
-            damaged[at] ^= 1;
-            Files.write(table, damaged);
+            var corrupted = content.clone();
+            corrupted[at] ^= 1;
+            Files.write(table, corrupted);
             try (var backend = open();
-                    var rows = backend.scan(Bucket.KEY, new byte[0], null)) {
+                    var records = backend.scan(Bucket.KEY, new byte[0], null)) {
                 for (int i = 0; i < 8; i++) {
-                    assertTrue(rows.next(), "byte " + at);
-                    assertEquals("k" + i + value, text(rows.key()) + text(rows.value()), "byte " + at);
+                    assertTrue(records.next(), "byte " + at);
+                    assertEquals("k" + i + value, text(records.key()) + text(records.value()), "byte " + at);
                     assertArrayEquals(bytes(value), backend.get(Bucket.KEY, bytes("k" + i)), "byte " + at);
                 }
             } catch (UncheckedIOException e) {
@@ -116,20 +116,20 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void anotherLibrary_isRefused() {
+    void differentEngine_isRejected() {
         open().close();
-        var other = library == StorageEngine.LEVELDB ? StorageEngine.ROCKSDB : StorageEngine.LEVELDB;
-        var refused = assertThrows(
+        var other = engine == StorageEngine.LEVELDB ? StorageEngine.ROCKSDB : StorageEngine.LEVELDB;
+        var failure = assertThrows(
                 UncheckedIOException.class,
                 () -> LevelDbBackend.open(
                         directory.resolve("db"), Clock.system(), new SystemDisk(), Optional.of(other)));
-        var text = "was made by " + library + ": start with --backend="
-                + library.name().toLowerCase(Locale.ROOT);
-        assertTrue(refused.toString().contains(text), refused::toString);
+        var text = "was made by " + engine + ": start with --backend="
+                + engine.name().toLowerCase(Locale.ROOT);
+        assertTrue(failure.toString().contains(text), failure::toString);
     }
 
     @Test
-    void rows_surviveReopening() {
+    void records_surviveReopening() {
         var backend = open();
         put(backend, Bucket.KEY, "a", "1");
         backend.close();
@@ -143,14 +143,14 @@ final class LevelDbBackendTest {
 
     /** LevelDB syncs the tables it makes, and of its logs the last one only; a large one keeps the disk from others. */
     @Test
-    void writesNotSynced_areInSmallTables_beforeASyncedOneFollows() throws IOException {
-        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
+    void unsyncedWritesThenSyncedWrite_areFlushedToSmallTables() throws IOException {
+        assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
         var value = new byte[64 << 10];
         var backend = open();
         for (int i = 0; i < 400; i++) {
-            var rows = new WriteBatch();
-            rows.put(Bucket.KEY, bytes("k" + i), value);
-            backend.write(rows, false);
+            var records = new WriteBatch();
+            records.put(Bucket.KEY, bytes("k" + i), value);
+            backend.write(records, false);
         }
         put(backend, Bucket.KEY, "last", "1");
         try (var list = Files.list(directory.resolve("db"))) {
@@ -170,15 +170,15 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void largeSyncedBatch_isInATable_whenItsWriteReturns() throws IOException {
-        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
+    void largeSyncedBatch_isInATableWhenTheWriteReturns() throws IOException {
+        assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
         var value = new byte[1 << 20];
         new Random(1).nextBytes(value);
-        var rows = new WriteBatch();
-        for (int i = 0; i < 5; i++) rows.put(Bucket.KEY, bytes("k" + i), value);
+        var records = new WriteBatch();
+        for (int i = 0; i < 5; i++) records.put(Bucket.KEY, bytes("k" + i), value);
         var copy = Files.createDirectory(directory.resolve("copy"));
         try (var backend = open()) {
-            backend.write(rows, true);
+            backend.write(records, true);
             for (var file : directory.resolve("db").toFile().listFiles((parent, name) -> !name.endsWith(".log")))
                 Files.copy(file.toPath(), copy.resolve(file.getName()));
         }
@@ -192,11 +192,11 @@ final class LevelDbBackendTest {
         var backend = open();
         for (var bucket : Bucket.values()) put(backend, bucket, "a", bucket.name());
         for (var bucket : Bucket.values()) {
-            try (var rows = backend.scan(bucket, new byte[0], null)) {
-                assertTrue(rows.next());
-                assertArrayEquals(bytes("a"), rows.key());
-                assertArrayEquals(bytes(bucket.name()), rows.value());
-                assertFalse(rows.next());
+            try (var records = backend.scan(bucket, new byte[0], null)) {
+                assertTrue(records.next());
+                assertArrayEquals(bytes("a"), records.key());
+                assertArrayEquals(bytes(bucket.name()), records.value());
+                assertFalse(records.next());
             }
         }
         assertNull(backend.get(Bucket.KEY, bytes("b")));
@@ -204,21 +204,21 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void view_showsRowsAsOfItsMoment() {
+    void view_ignoresLaterWrites() {
         var backend = open();
         put(backend, Bucket.KEY, "a", "1");
         try (var view = backend.view()) {
             put(backend, Bucket.KEY, "a", "2");
-            try (var rows = view.scan(Bucket.KEY, new byte[0], null)) {
-                assertTrue(rows.next());
-                assertArrayEquals(bytes("1"), rows.value());
+            try (var records = view.scan(Bucket.KEY, new byte[0], null)) {
+                assertTrue(records.next());
+                assertArrayEquals(bytes("1"), records.value());
             }
         }
         backend.close();
     }
 
     @Test
-    void useAfterClose_isRefusedInsteadOfCrashing() {
+    void useAfterClose_throwsInsteadOfCrashing() {
         var backend = open();
         put(backend, Bucket.KEY, "a", "1");
         var cursor = backend.scan(Bucket.KEY, new byte[0], null);
@@ -248,7 +248,7 @@ final class LevelDbBackendTest {
         assertTrue(cursor.next());
         var closed = CompletableFuture.runAsync(backend::close);
         // New uses are refused as soon as closing has begun; the open one goes on.
-        while (!isRefused(backend)) LockSupport.parkNanos(1_000_000);
+        while (!isRejected(backend)) LockSupport.parkNanos(1_000_000);
         assertFalse(closed.isDone());
         assertTrue(cursor.next());
         assertArrayEquals(bytes("b"), cursor.key());
@@ -258,7 +258,7 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void closeWithAForgottenCursor_leavesTheNativePartAlone() {
+    void closeWithLeakedCursor_doesNotFreeNativeResources() {
         var backend = open(directory.resolve("db"), new SystemDisk(), Duration.ofMillis(1));
         put(backend, Bucket.KEY, "a", "1");
         var forgotten = backend.scan(Bucket.KEY, new byte[0], null);
@@ -269,27 +269,27 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void secondOpening_isRefused() {
+    void secondOpen_isRejected() {
         var backend = open();
-        var refused = assertThrows(UncheckedIOException.class, this::open);
-        assertTrue(refused.toString().contains("cannot open " + library + " in " + directory));
+        var failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(failure.toString().contains("cannot open " + engine + " in " + directory));
         backend.close();
     }
 
     /** LevelDB renames CURRENT and leaves it at that; here it does so on the disk that is asked for the sync. */
     @Test
-    void onceOpen_theNameOfTheNewManifestIsDurable() throws IOException { // faults D2
+    void open_makesTheManifestRenameDurable() throws IOException { // faults D2
         for (int seed = 0; seed < 8; seed++) {
             var disk = new SimulatedDisk();
             var db = directory.resolve("db" + seed);
             disk.createDirectories(db);
             disk.open(db.resolve("CURRENT.tmp")).close();
             LevelDbBackend.Opener opener = (files, options) -> {
-                var opened = library.open(files, options);
+                var opened = engine.open(files, options);
                 disk.rename(db.resolve("CURRENT.tmp"), db.resolve("CURRENT"));
                 return opened;
             };
-            LevelDbBackend.open(db, Clock.system(), disk, Duration.ofSeconds(30), library, opener)
+            LevelDbBackend.open(db, Clock.system(), disk, Duration.ofSeconds(30), engine, opener)
                     .close();
 
             disk.crash(new Random(seed));
@@ -314,20 +314,20 @@ final class LevelDbBackendTest {
     }
 
     @Test
-    void namesCanNotBeSynced_nothingStaysOpen() throws IOException {
+    void directorySyncFails_nothingStaysOpen() throws IOException {
         var disk = new SimulatedDisk();
         var db = directory.resolve("db");
         disk.createDirectories(db);
         disk.onEveryOperation((operation, path) -> {
             if (operation == SimulatedDisk.Operation.SYNC_DIRECTORY) throw new IOException("a broken disk");
         });
-        var failed = assertThrows(UncheckedIOException.class, () -> open(db, disk, Duration.ofSeconds(1)));
-        assertTrue(failed.toString().contains("a broken disk"), failed.toString());
+        var wrapFailure = assertThrows(UncheckedIOException.class, () -> open(db, disk, Duration.ofSeconds(1)));
+        assertTrue(wrapFailure.toString().contains("a broken disk"), wrapFailure.toString());
         open().close();
     }
 
     @Test
-    void tooLittleSpace_isSaidBeforeLevelDbRunsIntoIt() throws IOException { // faults D20
+    void lowDiskSpace_failsBeforeLevelDbWrites() throws IOException { // faults D20
         var disk = new SimulatedDisk();
         var db = directory.resolve("db");
         disk.createDirectories(db);
@@ -335,8 +335,8 @@ final class LevelDbBackendTest {
         var backend = open(db, disk, Duration.ofSeconds(30));
         put(backend, Bucket.KEY, "a", "1".repeat(400));
 
-        var noRoom = assertThrows(UncheckedIOException.class, () -> put(backend, Bucket.KEY, "b", "2".repeat(600)));
-        assertTrue(noRoom.toString().contains("No space left on device: the store needs "), noRoom::toString);
+        var noSpace = assertThrows(UncheckedIOException.class, () -> put(backend, Bucket.KEY, "b", "2".repeat(600)));
+        assertTrue(noSpace.toString().contains("No space left on device: the store needs "), noSpace::toString);
         assertNull(backend.get(Bucket.KEY, bytes("b")));
         assertArrayEquals(bytes("1".repeat(400)), backend.get(Bucket.KEY, bytes("a")));
         disk.limitTo(Long.MAX_VALUE);
@@ -350,17 +350,17 @@ final class LevelDbBackendTest {
 
     /** LevelDB alone would open without the batch. */
     @Test
-    void anyFlippedBitInABatchThatIsNotTheLast_isRefused() throws IOException {
-        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
+    void bitFlipBeforeTheLastBatch_isRejected() throws IOException {
+        assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
         int lastBatch = startOfLastBatch(content);
         for (int bit = 0; bit < lastBatch * Byte.SIZE; bit++) {
-            var damaged = content.clone();
-            damaged[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-            Files.write(log, damaged);
-            var refused = assertThrows(UncheckedIOException.class, this::open, "bit " + bit);
-            assertTrue(String.valueOf(refused.getMessage()).contains(log + " is damaged at byte "));
+            var corrupted = content.clone();
+            corrupted[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            Files.write(log, corrupted);
+            var failure = assertThrows(UncheckedIOException.class, this::open, "bit " + bit);
+            assertTrue(String.valueOf(failure.getMessage()).contains(log + " is damaged at byte "));
         }
         Files.write(log, content);
         var backend = open();
@@ -370,7 +370,7 @@ final class LevelDbBackendTest {
 
     @Test
     void tornLastBatch_isLeftOut() throws IOException {
-        assumeTrue(library == StorageEngine.LEVELDB, "this is about its files");
+        assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
         var log = logOfThreeBatches();
         var content = Files.readAllBytes(log);
         int from = startOfLastBatch(content);
@@ -405,7 +405,7 @@ final class LevelDbBackendTest {
         return start + 7 + Byte.toUnsignedInt(log[start + 4]) + (Byte.toUnsignedInt(log[start + 5]) << 8);
     }
 
-    private static boolean isRefused(Backend backend) {
+    private static boolean isRejected(Backend backend) {
         try {
             backend.get(Bucket.KEY, bytes("a"));
             return false;

@@ -29,7 +29,7 @@ final class SplitBackendTest {
     private static final String BETWEEN = "backend-after-revisions";
     private static final byte[] FIRST = {};
 
-    private final StorageEngine library;
+    private final StorageEngine engine;
     private final Failpoints failpoints = new Failpoints();
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new Random(1), failpoints);
@@ -37,12 +37,12 @@ final class SplitBackendTest {
     @TempDir
     Path directory;
 
-    SplitBackendTest(StorageEngine library) {
-        this.library = library;
+    SplitBackendTest(StorageEngine engine) {
+        this.engine = engine;
     }
 
     private Backend open() {
-        return BackendFactory.of(Optional.of(library)).open(directory, environment);
+        return BackendFactory.of(Optional.of(engine)).open(directory, environment);
     }
 
     /** Puts a row of each number into both databases. */
@@ -55,10 +55,10 @@ final class SplitBackendTest {
         return batch;
     }
 
-    private static List<Integer> numbers(Backend.Cursor rows) {
-        try (rows) {
+    private static List<Integer> numbers(Backend.Cursor records) {
+        try (records) {
             var numbers = new ArrayList<Integer>();
-            while (rows.next()) numbers.add((int) rows.key()[0]);
+            while (records.next()) numbers.add((int) records.key()[0]);
             return numbers;
         }
     }
@@ -74,14 +74,14 @@ final class SplitBackendTest {
 
     private void interrupt(Backend store, WriteBatch batch) {
         failpoints.arm(BETWEEN, name -> {
-            throw new FailpointSchedule.Reached(name);
+            throw new FailpointSchedule.FailpointException(name);
         });
-        assertThrows(FailpointSchedule.Reached.class, () -> store.write(batch, true));
+        assertThrows(FailpointSchedule.FailpointException.class, () -> store.write(batch, true));
         failpoints.disarm(BETWEEN);
     }
 
     @Test
-    void interruptedWrite_neverCounts_evenWhenLaterWritesPassIt() {
+    void interruptedWrite_staysInvisibleAfterLaterWrites() {
         try (var store = open()) {
             store.write(puts(1), true);
             interrupt(store, puts(2, 3));
@@ -106,24 +106,24 @@ final class SplitBackendTest {
     }
 
     @Test
-    void lostRevisions_areDamage() throws IOException {
+    void lostRevisions_areReportedAsCorruption() throws IOException {
         try (var store = open()) {
             store.write(puts(1), true);
         }
         var revisions = directory.resolve(SplitBackend.REVISIONS);
         environment.disk().delete(revisions);
-        var refused = assertThrows(UncheckedIOException.class, this::open);
-        assertTrue(refused.toString().contains("its file CURRENT is missing"), refused::toString);
+        var failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(failure.toString().contains("its file CURRENT is missing"), failure::toString);
 
         environment.disk().createDirectories(revisions);
-        LevelDbBackend.open(revisions, Clock.system(), environment.disk(), Optional.of(library))
+        LevelDbBackend.open(revisions, Clock.system(), environment.disk(), Optional.of(engine))
                 .close();
-        refused = assertThrows(UncheckedIOException.class, this::open);
-        assertTrue(refused.toString().contains("its newest revisions are missing"), refused::toString);
+        failure = assertThrows(UncheckedIOException.class, this::open);
+        assertTrue(failure.toString().contains("its newest revisions are missing"), failure::toString);
     }
 
     @Test
-    void interruptedRemovalOfTheNewestRevision_isNoDamage() {
+    void interruptedDeletionOfNewestRevision_isNotCorruption() {
         try (var store = open()) {
             store.write(puts(1, 2), true);
             var removal = new WriteBatch();
@@ -136,7 +136,7 @@ final class SplitBackendTest {
     }
 
     @Test
-    void defragment_givesBackTheSpaceOfEndedLeases() {
+    void defragment_reclaimsTheSpaceOfRevokedLeases() {
         try (var backend = new BufferedBackend(open(), failpoints)) {
             var lease = new WriteBatch();
             lease.put(Bucket.LEASE, new byte[] {-1, 1}, new byte[3 << 20]);
@@ -151,7 +151,7 @@ final class SplitBackendTest {
 
     @Test
     void storeInOneDatabase_staysThere() {
-        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(library))) {
+        try (var single = LevelDbBackend.open(directory, Clock.system(), environment.disk(), Optional.of(engine))) {
             single.write(puts(1), true);
         }
         try (var store = open()) {

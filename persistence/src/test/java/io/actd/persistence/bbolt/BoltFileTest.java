@@ -27,7 +27,7 @@ class BoltFileTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_snapshot_of_etcd_reads_as_etcd_reads_it(EtcdSnapshots recorded) throws IOException {
+    void etcdSnapshot_hasTheHashThatEtcdReports(EtcdSnapshots recorded) throws IOException {
         try (var file = BoltFile.open(recorded.copyTo(directory))) {
             assertEquals(recorded.sizeBytes, file.sizeBytes());
             assertEquals(recorded.hash, EtcdSnapshots.hash(file));
@@ -39,7 +39,7 @@ class BoltFileTest {
     }
 
     @Test
-    void a_bucket_that_is_not_there_has_no_rows() throws IOException {
+    void missingBucket_hasNoRecords() throws IOException {
         try (var file = BoltFile.open(EtcdSnapshots.SMALL.copyTo(directory))) {
             file.read("nothing", (key, value) -> assertEquals("", new String(key, UTF_8)));
         }
@@ -47,7 +47,7 @@ class BoltFileTest {
 
     /** The worked example of the specification, FM-63. */
     @Test
-    void inline_buckets_of_other_writers_are_read() throws IOException {
+    void inlineBucket_isRead() throws IOException {
         var image = new byte[3 * 4096];
         put(
                 image,
@@ -72,24 +72,24 @@ class BoltFileTest {
     }
 
     @Test
-    void a_file_that_is_cut_off_is_refused_with_the_page() throws IOException {
+    void truncatedFile_isRejectedWithThePageNumber() throws IOException {
         var path = EtcdSnapshots.LARGE.copyTo(directory);
         var whole = Files.readAllBytes(path);
         Files.write(path, Arrays.copyOf(whole, 100_000));
-        var refused = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
+        var failure = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
         assertEquals(
-                "damaged at page 24: the file ends here, 522592 of 622592 bytes are missing", refused.getMessage());
+                "damaged at page 24: the file ends here, 522592 of 622592 bytes are missing", failure.getMessage());
     }
 
     @Test
-    void another_file_is_refused() throws IOException {
+    void nonBoltFile_isRejected() throws IOException {
         var path = Files.writeString(directory.resolve("text"), "no database");
-        var refused = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
-        assertEquals("not a file of bbolt: neither of its first two pages is valid", refused.getMessage());
+        var failure = assertThrows(CorruptBoltFileException.class, () -> BoltFile.open(path));
+        assertEquals("not a file of bbolt: neither of its first two pages is valid", failure.getMessage());
     }
 
     @Test
-    void the_second_meta_page_counts_when_the_first_is_damaged() throws IOException {
+    void firstMetaPageCorrupt_secondIsUsed() throws IOException {
         var path = EtcdSnapshots.SMALL.copyTo(directory);
         var bytes = Files.readAllBytes(path);
         bytes[40] ^= 1;
@@ -101,28 +101,28 @@ class BoltFileTest {
 
     /** After random damage, reading gives the same rows, rows with other contents, or a refusal; never anything else. */
     @Test
-    void damage_is_refused_or_harmless() throws IOException {
+    void randomCorruption_throwsOnlyCorruptBoltFileException() throws IOException {
         var path = EtcdSnapshots.LARGE.copyTo(directory);
         var whole = Files.readAllBytes(path);
         var random = new Random(7);
-        int refused = 0;
+        int rejections = 0;
         for (int round = 0; round < 300; round++) {
-            var damaged = whole.clone();
+            var corrupted = whole.clone();
             int page = random.nextInt(whole.length / 4096);
             // Heads and tables of items are at the beginning.
-            for (int i = 0; i < 4; i++) damaged[page * 4096 + random.nextInt(200)] = (byte) random.nextInt();
-            Files.write(path, damaged);
+            for (int i = 0; i < 4; i++) corrupted[page * 4096 + random.nextInt(200)] = (byte) random.nextInt();
+            Files.write(path, corrupted);
             try (var file = BoltFile.open(path)) {
                 EtcdSnapshots.hash(file);
             } catch (CorruptBoltFileException e) {
-                refused++;
+                rejections++;
             }
         }
-        assertTrue(refused > 150, "refused " + refused);
+        assertTrue(rejections > 150, "refused " + rejections);
     }
 
     @Test
-    void a_page_that_two_parents_name_is_refused() throws IOException {
+    void pageReferencedTwice_isRejected() throws IOException {
         var path = EtcdSnapshots.LARGE.copyTo(directory);
         var image = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         var branches = new ArrayList<Integer>();
@@ -133,8 +133,8 @@ class BoltFileTest {
         }
         assertFalse(branches.isEmpty());
         for (int page : branches) {
-            int items = page * 4096 + 16;
-            image.putLong(items + 16 + 8, image.getLong(items + 8));
+            int elements = page * 4096 + 16;
+            image.putLong(elements + 16 + 8, image.getLong(elements + 8));
         }
         Files.write(path, image.array());
         try (var file = BoltFile.open(path)) {
@@ -143,7 +143,7 @@ class BoltFileTest {
     }
 
     @Test
-    void a_file_that_is_written_to_is_noticed() throws IOException {
+    void concurrentWrite_isDetected() throws IOException {
         var path = EtcdSnapshots.SMALL.copyTo(directory);
         var bytes = Files.readAllBytes(path);
         try (var file = BoltFile.open(path)) {

@@ -27,20 +27,20 @@ class BoltWriterTest {
     @TempDir
     Path directory;
 
-    private static TreeMap<byte[], byte[]> rows(Random random, int count, int longestKey, int longestValue) {
-        var rows = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
-        while (rows.size() < count) {
-            var key = new byte[1 + random.nextInt(longestKey)];
+    private static TreeMap<byte[], byte[]> records(Random random, int count, int maxKeyBytes, int maxValueBytes) {
+        var records = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
+        while (records.size() < count) {
+            var key = new byte[1 + random.nextInt(maxKeyBytes)];
             random.nextBytes(key);
-            rows.put(key, new byte[random.nextInt(longestValue + 1)]);
+            records.put(key, new byte[random.nextInt(maxValueBytes + 1)]);
         }
-        return rows;
+        return records;
     }
 
     private static void write(BoltWriter writer, Map<String, TreeMap<byte[], byte[]>> buckets) throws IOException {
         for (var bucket : buckets.entrySet()) {
             writer.bucket(bucket.getKey().getBytes(UTF_8));
-            for (var row : bucket.getValue().entrySet()) writer.row(row.getKey(), row.getValue());
+            for (var record : bucket.getValue().entrySet()) writer.put(record.getKey(), record.getValue());
         }
     }
 
@@ -70,54 +70,54 @@ class BoltWriterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 100, 5000, 100_000})
-    void everything_is_read_back_at_exactly_the_rehearsed_length(int count) throws IOException {
+    void pageCountOfDryRun_isExactlyEnough(int count) throws IOException {
         var random = new Random(count);
-        var buckets =
-                Map.of("b", rows(random, count, 30, 40), "a", rows(random, 3, 100, 10), "c", rows(random, 0, 1, 1));
-        var rehearsal = BoltWriter.rehearsal();
-        write(rehearsal, buckets);
-        long pages = rehearsal.pages();
+        var buckets = Map.of(
+                "b", records(random, count, 30, 40), "a", records(random, 3, 100, 10), "c", records(random, 0, 1, 1));
+        var dryRun = BoltWriter.dryRun();
+        write(dryRun, buckets);
+        long pages = dryRun.pages();
         assertReads(file(pages, buckets), buckets);
         assertReads(file(pages + 100, buckets), buckets);
         assertThrows(IllegalStateException.class, () -> file(pages - 1, buckets));
     }
 
     @Test
-    void rows_of_any_size_fit() throws IOException {
+    void largeRecords_areReadBack() throws IOException {
         var random = new Random(1);
-        var buckets = Map.of("long", rows(random, 300, 30_000, 300_000));
-        var rehearsal = BoltWriter.rehearsal();
-        write(rehearsal, buckets);
-        assertReads(file(rehearsal.pages(), buckets), buckets);
+        var buckets = Map.of("long", records(random, 300, 30_000, 300_000));
+        var dryRun = BoltWriter.dryRun();
+        write(dryRun, buckets);
+        assertReads(file(dryRun.pages(), buckets), buckets);
     }
 
     /** No bucket takes more pages than announced, and for those of etcd's size it is not much less. */
     @Test
-    void the_estimate_is_never_too_low() throws IOException {
+    void maxPages_isNeverTooLow() throws IOException {
         var random = new Random(2);
         for (int round = 0; round < 60; round++) {
             int keyBytes = round % 2 == 0 ? 17 : 1 + random.nextInt(5000);
             int valueBytes = 1 << random.nextInt(round % 2 == 0 ? 18 : 10);
             int count = 1 + random.nextInt(Math.max(1, (4 << 20) / (keyBytes + valueBytes)));
-            var writer = BoltWriter.rehearsal();
+            var writer = BoltWriter.dryRun();
             long empty = writer.pages();
             writer.bucket(new byte[] {1});
             for (int i = 0; i < count; i++) {
-                writer.row(ByteBuffer.allocate(Math.max(4, keyBytes)).putInt(i).array(), new byte[valueBytes]);
+                writer.put(ByteBuffer.allocate(Math.max(4, keyBytes)).putInt(i).array(), new byte[valueBytes]);
             }
             long used = writer.pages() - empty;
-            long most = BoltWriter.mostPages(
+            long max = BoltWriter.maxPages(
                     count, (long) count * (Math.max(4, keyBytes) + valueBytes), Math.max(4, keyBytes));
-            assertTrue(used <= most, used + " pages, announced " + most);
-            if (keyBytes == 17) assertTrue(most <= used * 1.15 + 10, used + " pages, announced " + most);
+            assertTrue(used <= max, used + " pages, announced " + max);
+            if (keyBytes == 17) assertTrue(max <= used * 1.15 + 10, used + " pages, announced " + max);
         }
     }
 
     @Test
-    void rows_out_of_order_are_refused() throws IOException {
+    void keysOutOfOrder_areRejected() throws IOException {
         var writer = new BoltWriter(OutputStream.nullOutputStream(), 10);
         writer.bucket(new byte[] {1});
-        writer.row(new byte[] {2}, new byte[0]);
-        assertThrows(IllegalArgumentException.class, () -> writer.row(new byte[] {2}, new byte[0]));
+        writer.put(new byte[] {2}, new byte[0]);
+        assertThrows(IllegalArgumentException.class, () -> writer.put(new byte[] {2}, new byte[0]));
     }
 }

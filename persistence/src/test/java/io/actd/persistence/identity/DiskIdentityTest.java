@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk keeps its identity for as long as it keeps its log (ADR 8). */
 class DiskIdentityTest {
-    private static final Incarnation HISTORY = Incarnation.founded(Map.of(1L, 11L, -2L, 12L), 1234);
+    private static final Incarnation INCARNATION = Incarnation.bootstrapped(Map.of(1L, 11L, -2L, 12L), 1234);
 
     private final Environment environment =
             new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
@@ -34,7 +34,7 @@ class DiskIdentityTest {
         return dir.resolve("member").resolve("wal");
     }
 
-    private DiskIdentity now() {
+    private DiskIdentity identity() {
         return DiskIdentity.of(environment, walDir());
     }
 
@@ -44,37 +44,37 @@ class DiskIdentityTest {
     }
 
     @Test
-    void withoutALog_itStaysTheSame() {
-        var first = now();
+    void noWal_identityIsStable() {
+        var first = identity();
         assertFalse(first.used());
-        assertEquals(first, now());
+        assertEquals(first, identity());
     }
 
     @Test
-    void withALog_itIsUsed_andOfTheHistoryItBegan() {
-        var first = now().begin(HISTORY, environment, walDir());
+    void walCreated_diskIsUsedAndKeepsItsIncarnation() {
+        var first = identity().withIncarnation(INCARNATION, environment, walDir());
         createLog();
-        assertEquals(new DiskIdentity(first.disk(), true, HISTORY), now());
-        assertEquals(new DiskIdentity(first.disk(), true, HISTORY), now());
+        assertEquals(new DiskIdentity(first.disk(), true, INCARNATION), identity());
+        assertEquals(new DiskIdentity(first.disk(), true, INCARNATION), identity());
     }
 
     @Test
-    void logIsLost_soItIsAnotherDisk() throws IOException {
-        var first = now();
+    void walLost_diskGetsANewIdentity() throws IOException {
+        var first = identity();
         createLog();
-        assertTrue(now().used());
+        assertTrue(identity().used());
         new SystemDisk().delete(walDir());
-        assertNotEquals(first.disk(), now().disk());
-        assertFalse(now().used());
+        assertNotEquals(first.disk(), identity().disk());
+        assertFalse(identity().used());
     }
 
     @Test
-    void logOfAVersionWithoutIdentities_getsOne() {
+    void walWithoutIdentityFile_getsALegacyIncarnation() {
         createLog();
-        var made = now();
+        var made = identity();
         assertTrue(made.used());
-        assertEquals(Incarnation.unnamed(77), made.history());
-        assertEquals(made, now());
+        assertEquals(Incarnation.legacy(77), made.incarnation());
+        assertEquals(made, identity());
     }
 
     /** The checksum covers the text, so another layout would make every existing file look damaged. */
@@ -112,9 +112,9 @@ class DiskIdentityTest {
     }
 
     @Test
-    void fileCanNotBeRead_soItIsAnotherDisk() throws IOException {
-        var first = now();
+    void unreadableFileWithoutWal_diskGetsANewIdentity() throws IOException {
+        var first = identity();
         Files.writeString(dir.resolve("member").resolve("disk.json"), "{\"disk\": \"");
-        assertNotEquals(first.disk(), now().disk());
+        assertNotEquals(first.disk(), identity().disk());
     }
 }

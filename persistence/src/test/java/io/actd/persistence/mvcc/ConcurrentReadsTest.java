@@ -39,8 +39,8 @@ final class ConcurrentReadsTest {
     @Test
     void everyRead_showsExactlyOneRevision(@TempDir Path directory) throws Exception {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
-        var engine = BackendFactory.NATIVE.open(directory.resolve("db"), real);
-        var backend = new BufferedBackend(engine, new Failpoints());
+        var delegate = BackendFactory.NATIVE.open(directory.resolve("db"), real);
+        var backend = new BufferedBackend(delegate, new Failpoints());
         var store = MvccStore.load(backend, TestEnvironment.of(new Failpoints()), (key, lease) -> {}, 100_000);
         try (var threads = Executors.newCachedThreadPool()) {
             var tasks = new ArrayList<Future<Void>>();
@@ -70,7 +70,7 @@ final class ConcurrentReadsTest {
                 for (int k = 0; k < KEYS; k++)
                     txn.put(ByteString.copyFromUtf8("k" + k), ByteString.copyFromUtf8("v"), 0);
             }
-            assertEquals(i + 2, txn.end());
+            assertEquals(i + 2, txn.commit());
             if (i % 50 == 49) store.compact(store.revision() - 20);
             if (nextFlush.get() == null && (!flushing || i % 7 == 0)) {
                 var flush = backend.beginFlush();
@@ -104,16 +104,16 @@ final class ConcurrentReadsTest {
             assertOneRevision(newest, lastSeen);
             long at = Math.max(1, lastSeen - random.nextInt(60));
             var older = store.range(ALL, at, 0);
-            if (older.refusal() == null) {
+            if (older.error() == null) {
                 assertOneRevision(older, at);
             } else {
-                assertEquals(EtcdError.COMPACTED, older.refusal());
+                assertEquals(EtcdError.COMPACTED, older.error());
                 assertTrue(store.compactedRevision() > at);
             }
             var page = store.history(at, lastSeen, key -> true, 10, 100_000);
-            if (page.refusal() == null) assertWhole(page, at);
+            if (page.error() == null) assertWhole(page, at);
             var hash = store.hashKv(at);
-            if (hash.refusal() == null && hash.compactRevision() < at) assertEquals(at, hash.hashRevision());
+            if (hash.error() == null && hash.compactRevision() < at) assertEquals(at, hash.hashRevision());
         }
         return null;
     }

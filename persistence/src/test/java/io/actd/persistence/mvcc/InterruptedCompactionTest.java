@@ -16,16 +16,16 @@ final class InterruptedCompactionTest {
     private static final int COMPACT_AT = 30;
 
     /** The process dies here. */
-    private static final class Died extends RuntimeException {}
+    private static final class SimulatedCrashException extends RuntimeException {}
 
     @Test
-    void killedAfterAnyBatch_readsAndHashesAsIfNothingHappened() {
-        var expected = finishedWithoutTrouble();
+    void crashAfterAnyBatch_readsAndHashesAreUnaffected() {
+        var expected = compactedWithoutCrash();
         int hash = expected.hash(0);
         for (int batches = 1; ; batches++) {
-            var engine = new MemoryBackend();
-            var member = written(engine);
-            if (!dieAfter(batches, member)) break;
+            var delegate = new MemoryBackend();
+            var member = written(delegate);
+            if (!crashAfter(batches, member)) break;
             member.failpoints.disarm("compaction-after-batch");
             member.crash();
             assertEquals(COMPACT_AT, member.store.compactedRevision());
@@ -41,15 +41,15 @@ final class InterruptedCompactionTest {
         }
     }
 
-    private static RecoverableStore finishedWithoutTrouble() {
+    private static RecoverableStore compactedWithoutCrash() {
         var member = written(new MemoryBackend());
         member.compactAll();
         return member;
     }
 
-    private static RecoverableStore written(MemoryBackend engine) {
-        var member = new RecoverableStore(engine, same -> {
-            engine.crash();
+    private static RecoverableStore written(MemoryBackend delegate) {
+        var member = new RecoverableStore(delegate, same -> {
+            delegate.crash();
             return same;
         });
         for (int i = 0; i < WRITES; i++) {
@@ -63,15 +63,15 @@ final class InterruptedCompactionTest {
     }
 
     /** False if the compaction ended before that. */
-    private static boolean dieAfter(int batches, RecoverableStore member) {
+    private static boolean crashAfter(int batches, RecoverableStore member) {
         int[] left = {batches};
         member.failpoints.arm("compaction-after-batch", name -> {
-            if (--left[0] == 0) throw new Died();
+            if (--left[0] == 0) throw new SimulatedCrashException();
         });
         try {
             member.compactAll();
             return false;
-        } catch (Died e) {
+        } catch (SimulatedCrashException e) {
             return true;
         }
     }

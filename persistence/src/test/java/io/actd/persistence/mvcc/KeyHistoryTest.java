@@ -13,7 +13,7 @@ final class KeyHistoryTest {
             KeyHistory.created(2, 0, 0).put(5, 0, 0).deleted(7, 0).put(9, 3, 0);
 
     @Test
-    void newestPair_hasRevisionsOfItsIncarnation() {
+    void recreatedKey_restartsCreateRevisionAndVersion() {
         assertEquals("2.0 5.0 7.0t 9.3", text(history));
         assertEquals(9, history.createRevision());
         assertEquals(1, history.version());
@@ -30,7 +30,7 @@ final class KeyHistoryTest {
     }
 
     @Test
-    void compacted_keepsWhatIsReadableAndADeletionExactlyThere() {
+    void compacted_keepsOnlyReadableChanges() {
         assertSame(history, history.compacted(1));
         assertSame(history, history.compacted(4));
         assertEquals("5.0 7.0t 9.3", text(history.compacted(6)));
@@ -41,7 +41,7 @@ final class KeyHistoryTest {
     }
 
     @Test
-    void olderHistory_doesNotSeeWhatIsAddedBehindIt() {
+    void olderHistory_doesNotSeeLaterChanges() {
         var before = history.put(11, 0, 0);
         var after = before.put(12, 0, 0);
         assertEquals("2.0 5.0 7.0t 9.3 11.0", text(before));

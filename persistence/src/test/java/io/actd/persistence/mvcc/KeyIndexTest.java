@@ -33,7 +33,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void anyRange_atAnyRevision_isThatOfASortedMap(long seed) {
+    void anyRangeAtAnyRevision_matchesASortedMap(long seed) {
         var random = new Random(seed);
         int names = seed == 1 ? 300 : 20_000;
         var now = new TreeMap<String, Long>();
@@ -84,9 +84,9 @@ class KeyIndexTest {
         var byCreation = now.entrySet().stream()
                 .collect(Collectors.toMap(e -> e.getValue(), e -> e.getKey(), (a, b) -> a, TreeMap::new));
         assertArrayEquals(
-                byCreation.isEmpty() ? null : bytes(byCreation.firstEntry().getValue()), slice.createdFirst());
+                byCreation.isEmpty() ? null : bytes(byCreation.firstEntry().getValue()), slice.firstCreatedKey());
         var before = byCreation.lowerEntry(revision);
-        assertArrayEquals(before == null ? null : bytes(before.getValue()), slice.createdLast(revision));
+        assertArrayEquals(before == null ? null : bytes(before.getValue()), slice.lastCreatedKey(revision));
     }
 
     private static List<String> live(KeySlice.Cursor keys, long revision) {
@@ -99,7 +99,7 @@ class KeyIndexTest {
 
     /** Keys are prefixes of each other, have bytes above 127, and lie on both sides of the longest length that is packed. */
     @ParameterizedTest
-    @ValueSource(ints = {0, LeafEntries.MOST_KEY_BYTES - 6, 5_000})
+    @ValueSource(ints = {0, LeafEntries.MAX_PACKED_KEY_BYTES - 6, 5_000})
     void packing_keepsEveryKeyAndNumber(int sharedBytes) {
         var random = new Random(sharedBytes);
         var puts = new TreeMap<byte[], List<Number>>(Arrays::compareUnsigned);
@@ -122,7 +122,7 @@ class KeyIndexTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 500, 200_000})
-    void loadedIndex_equalsTheWrittenOne_andTakesMoreKeys(int names) {
+    void loadedIndex_equalsTheWrittenOneAndAcceptsMoreKeys(int names) {
         var random = new Random(names);
         var builder = new IndexBuilder(200_000);
         long end = 100_000;
@@ -131,12 +131,12 @@ class KeyIndexTest {
                     random.nextInt(5) == 0
                             ? "q".repeat(revision % 999 == 0 ? 20_000 : 1) + revision
                             : "k" + random.nextInt(names));
-            var known = index.get(key);
-            if (known != null && known.isLive() && random.nextBoolean()) index.delete(key, revision, 3);
+            var existing = index.get(key);
+            if (existing != null && existing.isLive() && random.nextBoolean()) index.delete(key, revision, 3);
             else index.put(key, revision, 3, random.nextInt(1000));
             var now = index.get(key);
             builder.add(new IndexBuilder.Change(
-                    key, revision, 3, now.rowBytes(now.size() - 1), now.createRevision(), now.version()));
+                    key, revision, 3, now.recordBytes(now.size() - 1), now.createRevision(), now.version()));
         }
         var loaded = builder.build();
         for (int i = 0; i < 2000; i++) {
@@ -156,11 +156,15 @@ class KeyIndexTest {
     private static List<Number> newest(KeyHistory history) {
         int at = history.size() - 1;
         return List.of(
-                history.main(at), history.sub(at), history.rowBytes(at), history.createRevision(), history.version());
+                history.main(at),
+                history.sub(at),
+                history.recordBytes(at),
+                history.createRevision(),
+                history.version());
     }
 
     @Test
-    void cursor_visitsEveryKeyOfItsRevisionOnce_whileKeysComeAndGo() {
+    void cursorDuringPutsAndDeletes_visitsEveryKeyOfItsRevisionOnce() {
         for (int i = 0; i < 1_000; i++) index.put(bytes("k" + i), i + 2, 0, 10);
         var visited = new TreeMap<String, Integer>();
         int sub = 0;
@@ -174,7 +178,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void deletingEveryKey_needsNoMoreMemory_andCompactingAtThatRevisionFreesAll() {
+    void deletingEveryKey_needsNoMoreMemoryAndCompactionFreesAll() {
         long empty = index.heapBytes();
         for (int i = 0; i < 50_000; i++) index.put(bytes("k" + i), i + 2, 0, 10);
         long full = index.heapBytes();
@@ -187,7 +191,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void longHistory_keepsEveryRevision_throughCompactions() {
+    void longHistoryAfterCompactions_keepsEveryUncompactedRevision() {
         long compacted = 2;
         for (long revision = 2; revision < 14_000; revision++) {
             index.put(bytes("k"), revision, (int) revision % 7, 10);

@@ -31,9 +31,9 @@ final class LargeWriteTest {
 
     private BufferedBackend open() {
         var failpoints = new Failpoints();
-        var engine = SplitBackend.open(
+        var delegate = SplitBackend.open(
                 Path.of("store"), path -> databases.computeIfAbsent(path, none -> new MemoryBackend()), failpoints);
-        return new BufferedBackend(engine, failpoints);
+        return new BufferedBackend(delegate, failpoints);
     }
 
     private MvccStore load() {
@@ -53,14 +53,14 @@ final class LargeWriteTest {
     private void put(String key) {
         var txn = store.write();
         txn.put(ByteString.copyFromUtf8(key), ByteString.EMPTY, 0);
-        txn.end();
+        txn.commit();
     }
 
     private void deleteAll() {
         var txn = store.write();
         assertTrue(txn.delete(ALL, key -> assertTrue(backend.bufferedBytes() < 3 << 20)) >= KEYS);
         assertEquals(0, txn.events().size());
-        txn.end();
+        txn.commit();
     }
 
     @BeforeEach
@@ -109,9 +109,9 @@ final class LargeWriteTest {
     void snapshotBeforeTheFlush_hasNoPartOfTheDelete() {
         long revision = store.revision();
         deleteAll();
-        try (var view = backend.flushed();
-                var rows = view.scan(Bucket.KEY, RevisionKeys.start(revision + 1), null)) {
-            assertFalse(rows.next());
+        try (var view = backend.flushedView();
+                var records = view.scan(Bucket.KEY, RevisionKeys.start(revision + 1), null)) {
+            assertFalse(records.next());
         }
     }
 }

@@ -33,18 +33,18 @@ final class MvccStoreModelTest {
     private static final int STEPS = 300;
 
     @Test
-    void randomHistories_onMemory_readAsTheModel() {
+    void randomHistoriesInMemory_matchTheModel() {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            var engine = new MemoryBackend();
-            run(ONE_SEED == null ? seed : ONE_SEED, engine, same -> {
-                engine.crash();
+            var delegate = new MemoryBackend();
+            run(ONE_SEED == null ? seed : ONE_SEED, delegate, same -> {
+                delegate.crash();
                 return same;
             });
         }
     }
 
     @Test
-    void randomHistories_onLevelDb_readAsTheModel(@TempDir Path directory) {
+    void randomHistoriesOnLevelDb_matchTheModel(@TempDir Path directory) {
         var real = new Environment(Clock.system(), new SystemDisk(), new Random(1), new Failpoints());
         for (long seed = 1; seed <= 4; seed++) {
             var path = directory.resolve("db" + seed);
@@ -55,17 +55,17 @@ final class MvccStoreModelTest {
         }
     }
 
-    private static void run(long seed, Backend engine, UnaryOperator<Backend> reopen) {
-        var story = new Story(new Random(seed), new RecoverableStore(engine, reopen));
+    private static void run(long seed, Backend delegate, UnaryOperator<Backend> reopen) {
+        var scenario = new Scenario(new Random(seed), new RecoverableStore(delegate, reopen));
         try {
-            for (int i = 0; i < STEPS; i++) story.step();
-            story.end();
+            for (int i = 0; i < STEPS; i++) scenario.step();
+            scenario.end();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("replay with -Dactd.store.seed=" + seed, e);
         }
     }
 
-    private static final class Story {
+    private static final class Scenario {
         private final Random random;
         private final RecoverableStore member;
         private final StoreModel model = new StoreModel();
@@ -73,7 +73,7 @@ final class MvccStoreModelTest {
         private final Map<Long, List<Long>> expectedHashes = new HashMap<>();
         private final Map<Long, List<Long>> keptHashes = new HashMap<>();
 
-        Story(Random random, RecoverableStore member) {
+        Scenario(Random random, RecoverableStore member) {
             this.random = random;
             this.member = member;
         }
@@ -151,12 +151,12 @@ final class MvccStoreModelTest {
             var result = store.range(range, at, limit);
             assertEquals(model.revision, result.storeRevision());
             if (at > model.revision) {
-                assertEquals(EtcdError.FUTURE_REVISION, result.refusal());
+                assertEquals(EtcdError.FUTURE_REVISION, result.error());
             } else if (at > 0 && at < model.compacted) {
-                assertEquals(EtcdError.COMPACTED, result.refusal());
+                assertEquals(EtcdError.COMPACTED, result.error());
                 assertNull(store.getAt(range.key(), at));
             } else {
-                assertNull(result.refusal());
+                assertNull(result.error());
                 long readAt = at <= 0 ? model.revision : at;
                 var expected = model.range(range, readAt);
                 assertEquals(expected.size(), result.count());
@@ -174,7 +174,7 @@ final class MvccStoreModelTest {
                         EtcdError.COMPACTED,
                         member.store
                                 .history(from, model.revision, range::contains, 10, 1000)
-                                .refusal());
+                                .error());
                 return;
             }
             var expected = new ArrayList<String>();
@@ -189,7 +189,7 @@ final class MvccStoreModelTest {
             for (long next = from; next <= model.revision; ) {
                 var page = member.store.history(
                         next, model.revision, range::contains, 1 + random.nextInt(5), 1 + random.nextInt(500));
-                assertNull(page.refusal());
+                assertNull(page.error());
                 for (var revision : page.revisions()) {
                     for (Event event : revision.events()) {
                         var text = revision.revision() + " " + event.getType() + " " + event.getKv();
@@ -210,8 +210,8 @@ final class MvccStoreModelTest {
             if (kept != null) {
                 assertEquals(kept, List.of((long) result.hash(), result.compactRevision()));
             } else if (at < model.compacted) {
-                if (result.refusal() == null) return;
-                assertEquals(EtcdError.COMPACTED, result.refusal());
+                if (result.error() == null) return;
+                assertEquals(EtcdError.COMPACTED, result.error());
             } else if (result.compactRevision() == model.compacted) {
                 assertEquals(model.hash(at), result.hash());
             }

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** Single statements of the spec about the store. */
 final class MvccStoreTest {
-    private final MemoryBackend engine = new MemoryBackend();
-    private final RecoverableStore member = new RecoverableStore(engine, same -> {
-        engine.crash();
+    private final MemoryBackend delegate = new MemoryBackend();
+    private final RecoverableStore member = new RecoverableStore(delegate, same -> {
+        delegate.crash();
         return same;
     });
 
@@ -39,7 +39,7 @@ final class MvccStoreTest {
         assertEquals(3153096970L, Integer.toUnsignedLong(member.hash(4)));
         assertEquals(3305255506L, Integer.toUnsignedLong(member.hash(2)));
         assertEquals(-1, member.store.hashKv(0).compactRevision());
-        assertEquals(EtcdError.FUTURE_REVISION, member.store.hashKv(5).refusal());
+        assertEquals(EtcdError.FUTURE_REVISION, member.store.hashKv(5).error());
         for (int before : new int[] {-1, -7}) { // of nothing (seen with etcd 3.7.1)
             assertEquals(before, member.store.hashKv(before).hashRevision());
             assertEquals(1084519789, member.store.hashKv(before).hash());
@@ -62,15 +62,15 @@ final class MvccStoreTest {
         compact(4);
         member.compactAll();
         assertEquals(3, member.store.hashKv(4).compactRevision());
-        assertNull(member.store.hashKv(3).refusal());
+        assertNull(member.store.hashKv(3).error());
     }
 
     @Test
-    void hashTakenInSteps_isTheSame_whileOthersWrite() { // spec FM-75
+    void incrementalHashDuringWrites_equalsHashKv() { // spec FM-75
         for (int i = 0; i < 50; i++) put("foo" + i % 7, "bar" + i);
         long at = member.store.revision();
         int whole = member.store.hashKv(at).hash();
-        var run = member.store.hashRun(at, -1);
+        var run = member.store.incrementalHash(at, -1);
         int steps = 0;
         while (run.step(100)) {
             put("foo" + steps++ % 7, "later");
@@ -80,7 +80,7 @@ final class MvccStoreTest {
         assertEquals(OptionalInt.of(whole), run.value());
         compact(at);
         assertTrue(run.value().isEmpty());
-        assertFalse(member.store.hashRun(at, -1).step(100));
+        assertFalse(member.store.incrementalHash(at, -1).step(100));
     }
 
     @Test
@@ -155,7 +155,7 @@ final class MvccStoreTest {
         member.compactAll();
         member.crash();
         var page = member.store.history(3, 4, key -> true, 100, 1000);
-        assertNull(page.refusal());
+        assertNull(page.error());
         assertEquals(5, page.nextRevision());
         assertEquals(2, page.revisions().size());
         var deleted = page.revisions().getFirst().events().getFirst();
@@ -163,14 +163,14 @@ final class MvccStoreTest {
         assertEquals(KeyValueDecoder.deleted(key("a"), 3), deleted.getKv());
         assertEquals(
                 EtcdError.COMPACTED,
-                member.store.history(2, 4, key -> true, 100, 1000).refusal());
+                member.store.history(2, 4, key -> true, 100, 1000).error());
     }
 
     @Test
     void writeInProgress_readsItsOwnChangesWhileOthersDoNot() {
         put("a", "1");
         var txn = member.store.write();
-        assertFalse(txn.changed());
+        assertFalse(txn.hasChanges());
         var before = txn.position();
         txn.put(key("b"), key("2"), 0);
         var between = txn.position();
@@ -178,7 +178,7 @@ final class MvccStoreTest {
         assertNull(txn.get(key("a")));
         assertEquals(List.of("a"), keys(member.store.range(all(), 0, 0)));
         assertEquals(3, txn.events().size());
-        assertEquals(3, txn.end());
+        assertEquals(3, txn.commit());
         try (var read = member.store.read(2)) { // spec TX-9
             assertEquals(1, read.range(all(), before, false).count());
             assertEquals(2, read.range(all(), between, false).count());
@@ -192,12 +192,12 @@ final class MvccStoreTest {
         // spec R-3
         var txn = member.store.write();
         assertEquals(0, txn.delete(all()));
-        assertEquals(1, txn.end());
+        assertEquals(1, txn.commit());
         assertEquals(1, member.store.revision());
     }
 
     @Test
-    void compact_refusesAsTheSpecSays() {
+    void compactOutOfBounds_isRejected() {
         // spec C-1
         assertEquals(EtcdError.COMPACTED, member.store.compact(-1));
         assertEquals(EtcdError.FUTURE_REVISION, member.store.compact(2));
@@ -212,24 +212,24 @@ final class MvccStoreTest {
     }
 
     @Test
-    void loading_tellsLivePairsThatHaveLeases() {
+    void load_reportsLiveKeysWithLeases() {
         // spec FM-66
         member.apply(new Command(List.of(new Op(single("a"), key("1"), 7), new Op(single("b"), key("1"), 8)), 0));
         member.apply(new Command(List.of(new Op(single("b"), key("2"), 0), new Op(single("c"), key("1"), 9)), 0));
         delete("c");
         member.flush();
         member.crash();
-        assertEquals(Map.of(key("a"), 7L), member.livePairs);
+        assertEquals(Map.of(key("a"), 7L), member.leasedKeys);
         assertEquals(2, member.store.keyCount());
         assertEquals(2, member.store.range(single("b"), 0, 0).kvs().getFirst().getVersion());
     }
 
     @Test
-    void rowWithoutValue_isARevisionButNoKey() {
+    void recordWithoutValue_isARevisionButNoKey() {
         // spec FM-65: left by snapshot restore --bump-revision
         var bump = new WriteBatch();
         bump.put(Bucket.KEY, RevisionKeys.put(1_000_000, 0), new byte[0]);
-        engine.write(bump, true);
+        delegate.write(bump, true);
         member.crash();
         assertEquals(1_000_000, member.store.revision());
         assertEquals(0, member.store.range(all(), 0, 0).count());

@@ -34,7 +34,7 @@ final class PagedRangeTest {
         }
 
         @Override
-        public void after(Duration delay, Runnable task) {
+        public void schedule(Duration delay, Runnable task) {
             throw new AssertionError("nobody needs a timer");
         }
     };
@@ -46,7 +46,7 @@ final class PagedRangeTest {
         for (int i = 0; i < 10; i++) {
             var txn = store.write();
             txn.put(ByteString.copyFromUtf8("k" + i), ByteString.copyFromUtf8(value), 0);
-            txn.end();
+            txn.commit();
         }
     }
 
@@ -67,15 +67,15 @@ final class PagedRangeTest {
             for (int i = 0; i < 5; i++) assertTrue(run.step(100));
             var rest = pages.next(Long.MAX_VALUE);
             assertEquals(9, rest.size());
-            for (var pair : rest) assertEquals("old", pair.getValue().toStringUtf8());
-            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).refusal(), "new reads are refused meanwhile");
+            for (var kv : rest) assertEquals("old", kv.getValue().toStringUtf8());
+            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).error(), "new reads are refused meanwhile");
             txn.close();
             assertFalse(run.step(100));
         }
     }
 
     @Test
-    void readThatLastsTooLong_isOvertaken() {
+    void readExceedsMaxWait_isInvalidatedByCompaction() {
         putAll("old");
         try (var txn = store.read(store.revision())) {
             var pages = txn.range(ALL, ReadRevision.of(store.revision()), false);
@@ -83,7 +83,7 @@ final class PagedRangeTest {
             putAll("new");
             var run = compactNow();
             assertTrue(run.step(100));
-            now.addAndGet(OpenReads.PATIENCE_NANOS + 1);
+            now.addAndGet(OpenReads.MAX_WAIT_NANOS + 1);
             assertFalse(run.step(100));
             assertThrows(ReadCompactedException.class, () -> pages.next(1));
         }
@@ -100,7 +100,7 @@ final class PagedRangeTest {
 
     @Test
     void compactionsFasterThanTheyRun_queueStaysBounded() {
-        for (int i = 0; i < 3 * CompactionQueue.MAX_UNFINISHED; i++) {
+        for (int i = 0; i < 3 * CompactionQueue.MAX_PENDING; i++) {
             putAll("v");
             assertNull(store.compact(store.revision()));
         }
@@ -109,9 +109,9 @@ final class PagedRangeTest {
         for (var run = store.compactionRun(); run != null; run = store.compactionRun(), runs++) {
             while (run.step(1_000)) {}
         }
-        assertEquals(CompactionQueue.MAX_UNFINISHED, runs);
-        var flushed = store.flushed();
+        assertEquals(CompactionQueue.MAX_PENDING, runs);
+        var flushed = store.flushedView();
         flushed.view().close();
-        assertEquals(10, flushed.mostRows());
+        assertEquals(10, flushed.maxRecords());
     }
 }

@@ -27,24 +27,24 @@ final class RecoverableStore {
     final Failpoints failpoints = new Failpoints();
     final List<Command> log = new ArrayList<>();
     private final UnaryOperator<Backend> reopen;
-    private Backend engine;
+    private Backend delegate;
     private BufferedBackend.@Nullable Flush flush;
     BufferedBackend backend;
     MvccStore store;
-    Map<ByteString, Long> livePairs = Map.of();
+    Map<ByteString, Long> leasedKeys = Map.of();
 
     /** @param reopen makes an engine that lost what was not synced out of one in use */
-    RecoverableStore(Backend engine, UnaryOperator<Backend> reopen) {
-        this.engine = engine;
+    RecoverableStore(Backend delegate, UnaryOperator<Backend> reopen) {
+        this.delegate = delegate;
         this.reopen = reopen;
-        this.backend = new BufferedBackend(engine, failpoints);
+        this.backend = new BufferedBackend(delegate, failpoints);
         this.store = load();
     }
 
     private MvccStore load() {
-        var pairs = new HashMap<ByteString, Long>();
-        var loaded = MvccStore.load(backend, TestEnvironment.of(failpoints), pairs::put, 20_000);
-        livePairs = pairs;
+        var keyValues = new HashMap<ByteString, Long>();
+        var loaded = MvccStore.load(backend, TestEnvironment.of(failpoints), keyValues::put, 20_000);
+        leasedKeys = keyValues;
         return loaded;
     }
 
@@ -66,7 +66,7 @@ final class RecoverableStore {
                     txn.delete(op.range());
                 }
             }
-            txn.end();
+            txn.commit();
         }
         backend.put(Bucket.META, INDEX, ByteBuffer.allocate(8).putLong(at + 1).array());
     }
@@ -88,9 +88,9 @@ final class RecoverableStore {
 
     /** One step of physical compaction if one is due; tells of the run that ended with it. */
     @Nullable
-    CompactionRun compactSome(int rows) {
+    CompactionRun compactSome(int records) {
         var run = store.compactionRun();
-        return run == null || run.step(rows) ? null : run;
+        return run == null || run.step(records) ? null : run;
     }
 
     void compactAll() {
@@ -103,8 +103,8 @@ final class RecoverableStore {
     /** Loses the buffer, opens again, and applies the rest of the log. */
     void crash() {
         flush = null;
-        engine = reopen.apply(engine);
-        backend = new BufferedBackend(engine, failpoints);
+        delegate = reopen.apply(delegate);
+        backend = new BufferedBackend(delegate, failpoints);
         store = load();
         var index = backend.get(Bucket.META, INDEX);
         int applied = index == null ? 0 : Math.toIntExact(ByteBuffer.wrap(index).getLong());
@@ -117,7 +117,7 @@ final class RecoverableStore {
 
     int hash(long atRevision) {
         var result = store.hashKv(atRevision);
-        assertEquals(null, result.refusal());
+        assertEquals(null, result.error());
         return result.hash();
     }
 }

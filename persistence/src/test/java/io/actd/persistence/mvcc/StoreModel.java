@@ -28,16 +28,16 @@ final class StoreModel {
 
     /** Pairs at a revision, by key. */
     SortedMap<ByteString, KeyValue> at(long atRevision) {
-        var pairs = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
+        var keyValues = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
         for (var change : changes) {
             if (change.main > atRevision) break;
             if (change.deleted) {
-                pairs.remove(change.kv.getKey());
+                keyValues.remove(change.kv.getKey());
             } else {
-                pairs.put(change.kv.getKey(), change.kv);
+                keyValues.put(change.kv.getKey(), change.kv);
             }
         }
-        return pairs;
+        return keyValues;
     }
 
     List<KeyValue> range(KeyRange range, long atRevision) {

@@ -11,22 +11,22 @@ import java.util.TreeMap;
 
 /** Engines in memory, one a directory, that lose what is not synced when the machine loses power. */
 public final class MemoryBackendFactory implements BackendFactory {
-    private final Map<Path, MemoryBackend> engines = new TreeMap<>();
+    private final Map<Path, MemoryBackend> backends = new TreeMap<>();
 
     @Override
     public synchronized Backend open(Path directory, Environment environment) {
-        var engine = engines.computeIfAbsent(directory, path -> new MemoryBackend());
-        engine.reopen();
-        return engine;
+        var backend = backends.computeIfAbsent(directory, path -> new MemoryBackend());
+        backend.reopen();
+        return backend;
     }
 
     @Override
     public synchronized void delete(Path directory, Environment environment) throws IOException {
-        engines.remove(directory);
+        backends.remove(directory);
         environment.disk().delete(directory);
     }
 
     public synchronized void crash() {
-        engines.values().forEach(MemoryBackend::crash);
+        backends.values().forEach(MemoryBackend::crash);
     }
 }

@@ -21,59 +21,59 @@ final class SampleStores {
 
     private SampleStores() {}
 
-    static SnapshotMetadata mark(long index, long term) {
+    static SnapshotMetadata metadata(long index, long term) {
         return new SnapshotMetadata(index, term, Membership.of(Set.of(), Set.of()));
     }
 
     /** An engine with random rows, applied up to that entry. */
     static MemoryBackend random(long seed, long index, long term) {
         var random = new SplittableRandom(seed);
-        var rows = new WriteBatch();
+        var records = new WriteBatch();
         for (int i = 0; i < 40; i++) {
             var key = new byte[random.nextInt(20)];
             var value = new byte[random.nextInt(i == 7 ? 2000 : 60)];
             random.nextBytes(key);
             random.nextBytes(value);
             var buckets = new Bucket[] {Bucket.KEY, Bucket.LEASE, Bucket.ALARM, Bucket.AUTH_USERS};
-            rows.put(buckets[random.nextInt(buckets.length)], key, value);
+            records.put(buckets[random.nextInt(buckets.length)], key, value);
         }
-        meta(rows, "consistent_index", index);
-        meta(rows, "term", term);
-        var engine = new MemoryBackend();
-        engine.write(rows, true);
-        return engine;
+        meta(records, "consistent_index", index);
+        meta(records, "term", term);
+        var backend = new MemoryBackend();
+        backend.write(records, true);
+        return backend;
     }
 
-    static void meta(WriteBatch rows, String key, long value) {
-        rows.put(
+    static void meta(WriteBatch records, String key, long value) {
+        records.put(
                 Bucket.META,
                 key.getBytes(StandardCharsets.US_ASCII),
                 ByteBuffer.allocate(Long.BYTES).putLong(value).array());
     }
 
-    static List<SnapshotEncoder.Slice> slices(Backend engine, int sliceBytes) {
-        var slices = new ArrayList<SnapshotEncoder.Slice>();
-        try (var copy = SnapshotEncoder.of(engine.view(), CLUSTER, sliceBytes)) {
-            do slices.add(copy.next());
-            while (!slices.getLast().last());
+    static List<SnapshotEncoder.Chunk> chunks(Backend backend, int chunkBytes) {
+        var chunks = new ArrayList<SnapshotEncoder.Chunk>();
+        try (var snapshot = SnapshotEncoder.of(backend.view(), CLUSTER, chunkBytes)) {
+            do chunks.add(snapshot.next());
+            while (!chunks.getLast().last());
         }
-        return slices;
+        return chunks;
     }
 
     /** Every row as text, for comparing. */
-    static List<String> rows(Backend engine) {
+    static List<String> records(Backend backend) {
         var hex = HexFormat.of();
-        var rows = new ArrayList<String>();
+        var records = new ArrayList<String>();
         for (var bucket : Bucket.values()) {
-            try (var cursor = engine.scan(bucket, new byte[0], null)) {
+            try (var cursor = backend.scan(bucket, new byte[0], null)) {
                 while (cursor.next())
-                    rows.add(bucket + " " + hex.formatHex(cursor.key()) + " " + hex.formatHex(cursor.value()));
+                    records.add(bucket + " " + hex.formatHex(cursor.key()) + " " + hex.formatHex(cursor.value()));
             }
         }
-        return rows;
+        return records;
     }
 
-    static boolean isComplete(Backend engine) {
-        return ConsistentIndexReader.entry(engine).index() > 0;
+    static boolean isComplete(Backend backend) {
+        return ConsistentIndexReader.entry(backend).index() > 0;
     }
 }

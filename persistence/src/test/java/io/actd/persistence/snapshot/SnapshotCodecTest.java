@@ -1,7 +1,7 @@
 package io.actd.persistence.snapshot;
 
 import static io.actd.persistence.snapshot.SampleStores.CLUSTER;
-import static io.actd.persistence.snapshot.SampleStores.mark;
+import static io.actd.persistence.snapshot.SampleStores.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.persistence.backend.WriteBatch;
 import io.actd.persistence.environment.Failpoints;
-import io.actd.persistence.snapshot.SnapshotEncoder.Slice;
+import io.actd.persistence.snapshot.SnapshotEncoder.Chunk;
 import io.actd.persistence.testkit.MemoryBackend;
 import io.actd.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
@@ -19,65 +19,65 @@ import org.junit.jupiter.api.Test;
 
 /** The receiver gets the store that was copied, or nothing. */
 class SnapshotCodecTest {
-    private static final SnapshotMetadata MARK = mark(42, 3);
+    private static final SnapshotMetadata METADATA = metadata(42, 3);
 
     private final MemoryBackend received = new MemoryBackend();
 
-    private void build(List<Slice> slices) {
-        build(slices, CLUSTER, MARK);
+    private void build(List<Chunk> chunks) {
+        build(chunks, CLUSTER, METADATA);
     }
 
-    private void build(List<Slice> slices, long clusterId, SnapshotMetadata mark) {
-        var builder = new SnapshotRestorer(received, new Failpoints(), clusterId, mark);
-        for (var slice : slices) builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+    private void build(List<Chunk> chunks, long clusterId, SnapshotMetadata metadata) {
+        var restorer = new SnapshotRestorer(received, new Failpoints(), clusterId, metadata);
+        for (var chunk : chunks) restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
     }
 
-    private void assertRefused(List<Slice> slices) {
-        assertThrows(CorruptSnapshotException.class, () -> build(slices));
+    private void assertRejected(List<Chunk> chunks) {
+        assertThrows(CorruptSnapshotException.class, () -> build(chunks));
         assertFalse(SampleStores.isComplete(received));
         received.crash();
     }
 
     @Test
-    void copy_isEqual_whateverTheSizeOfSlices() {
+    void anyChunkSize_restoresAnEqualStore() {
         for (int seed = 0; seed < 20; seed++) {
             var original = SampleStores.random(seed, 42, 3);
-            for (int sliceBytes : new int[] {5, 13, 64, 1000, 1 << 20}) {
-                var copy = new MemoryBackend();
-                var builder = new SnapshotRestorer(copy, new Failpoints(), CLUSTER, MARK);
-                SampleStores.slices(original, sliceBytes)
-                        .forEach(slice -> builder.add(ByteBuffer.wrap(slice.bytes()), slice.last()));
-                assertEquals(SampleStores.rows(original), SampleStores.rows(copy));
+            for (int chunkBytes : new int[] {5, 13, 64, 1000, 1 << 20}) {
+                var snapshot = new MemoryBackend();
+                var restorer = new SnapshotRestorer(snapshot, new Failpoints(), CLUSTER, METADATA);
+                SampleStores.chunks(original, chunkBytes)
+                        .forEach(chunk -> restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last()));
+                assertEquals(SampleStores.records(original), SampleStores.records(snapshot));
             }
         }
     }
 
     @Test
-    void copy_isOfTheMomentItBegan() {
+    void writesDuringEncoding_areNotInTheSnapshot() {
         var original = SampleStores.random(1, 42, 3);
-        var before = SampleStores.rows(original);
-        try (var copy = SnapshotEncoder.of(original.view(), CLUSTER, 50)) {
-            var builder = new SnapshotRestorer(received, new Failpoints(), CLUSTER, copy.mark());
+        var before = SampleStores.records(original);
+        try (var snapshot = SnapshotEncoder.of(original.view(), CLUSTER, 50)) {
+            var restorer = new SnapshotRestorer(received, new Failpoints(), CLUSTER, snapshot.metadata());
             for (long index = 43; ; index++) {
                 var later = new WriteBatch();
                 SampleStores.meta(later, "consistent_index", index);
                 SampleStores.meta(later, "a" + index, index);
                 original.write(later, true);
-                var slice = copy.next();
-                builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
-                if (slice.last()) break;
+                var chunk = snapshot.next();
+                restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+                if (chunk.last()) break;
             }
         }
-        assertEquals(before, SampleStores.rows(received));
+        assertEquals(before, SampleStores.records(received));
     }
 
     @Test
-    void store_isNoneBeforeTheLastSlice() {
-        var slices = SampleStores.slices(SampleStores.random(1, 42, 3), 100);
-        var builder = new SnapshotRestorer(received, new Failpoints(), CLUSTER, MARK);
-        for (var slice : slices) {
+    void beforeTheLastChunk_storeIsIncomplete() {
+        var chunks = SampleStores.chunks(SampleStores.random(1, 42, 3), 100);
+        var restorer = new SnapshotRestorer(received, new Failpoints(), CLUSTER, METADATA);
+        for (var chunk : chunks) {
             assertFalse(SampleStores.isComplete(received));
-            builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+            restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
         }
         assertTrue(SampleStores.isComplete(received));
         received.crash();
@@ -85,56 +85,56 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void truncated_isRefused_wherever() {
-        var slices = SampleStores.slices(SampleStores.random(2, 42, 3), 64);
-        for (int count = 1; count < slices.size(); count++) {
-            var some = new ArrayList<>(slices.subList(0, count));
-            some.set(count - 1, new Slice(some.get(count - 1).bytes(), true));
-            assertRefused(some);
+    void truncatedAtAnyChunk_isRejected() {
+        var chunks = SampleStores.chunks(SampleStores.random(2, 42, 3), 64);
+        for (int count = 1; count < chunks.size(); count++) {
+            var some = new ArrayList<>(chunks.subList(0, count));
+            some.set(count - 1, new Chunk(some.get(count - 1).bytes(), true));
+            assertRejected(some);
         }
     }
 
     @Test
-    void sliceMissing_doubled_orSwapped_isRefused() {
-        var slices = SampleStores.slices(SampleStores.random(3, 42, 3), 64);
-        for (int i = 0; i < slices.size() - 1; i++) {
-            var missing = new ArrayList<>(slices);
+    void chunkMissingDuplicatedOrSwapped_isRejected() {
+        var chunks = SampleStores.chunks(SampleStores.random(3, 42, 3), 64);
+        for (int i = 0; i < chunks.size() - 1; i++) {
+            var missing = new ArrayList<>(chunks);
             missing.remove(i);
-            assertRefused(missing);
-            var doubled = new ArrayList<>(slices);
-            doubled.add(i, slices.get(i));
-            assertRefused(doubled);
-            var swapped = new ArrayList<>(slices);
-            swapped.set(i, slices.get(i + 1));
-            swapped.set(i + 1, slices.get(i));
-            assertRefused(swapped);
+            assertRejected(missing);
+            var doubled = new ArrayList<>(chunks);
+            doubled.add(i, chunks.get(i));
+            assertRejected(doubled);
+            var swapped = new ArrayList<>(chunks);
+            swapped.set(i, chunks.get(i + 1));
+            swapped.set(i + 1, chunks.get(i));
+            assertRejected(swapped);
         }
     }
 
     @Test
-    void oneBitFlipped_isRefused_inWhicheverSlice() { // D15
-        var slices = SampleStores.slices(SampleStores.random(4, 42, 3), 64);
-        for (int i = 0; i < slices.size(); i++) {
-            for (int bit = 0; bit < 8 * slices.get(i).bytes().length; bit++) {
-                var bytes = slices.get(i).bytes().clone();
+    void bitFlipInAnyChunk_isRejected() { // D15
+        var chunks = SampleStores.chunks(SampleStores.random(4, 42, 3), 64);
+        for (int i = 0; i < chunks.size(); i++) {
+            for (int bit = 0; bit < 8 * chunks.get(i).bytes().length; bit++) {
+                var bytes = chunks.get(i).bytes().clone();
                 bytes[bit / 8] ^= (byte) (1 << bit % 8);
-                var damaged = new ArrayList<>(slices);
-                damaged.set(i, new Slice(bytes, slices.get(i).last()));
-                assertRefused(damaged);
+                var corrupted = new ArrayList<>(chunks);
+                corrupted.set(i, new Chunk(bytes, chunks.get(i).last()));
+                assertRejected(corrupted);
             }
         }
     }
 
     @Test
-    void copyOfAnotherClusterOrMark_isRefused() { // M4
-        var slices = SampleStores.slices(SampleStores.random(5, 42, 3), 64);
-        assertThrows(CorruptSnapshotException.class, () -> build(slices, CLUSTER + 1, MARK));
-        assertThrows(CorruptSnapshotException.class, () -> build(slices, CLUSTER, mark(43, 3)));
-        assertThrows(CorruptSnapshotException.class, () -> build(slices, CLUSTER, mark(42, 4)));
+    void unexpectedClusterOrMetadata_isRejected() { // M4
+        var chunks = SampleStores.chunks(SampleStores.random(5, 42, 3), 64);
+        assertThrows(CorruptSnapshotException.class, () -> build(chunks, CLUSTER + 1, METADATA));
+        assertThrows(CorruptSnapshotException.class, () -> build(chunks, CLUSTER, metadata(43, 3)));
+        assertThrows(CorruptSnapshotException.class, () -> build(chunks, CLUSTER, metadata(42, 4)));
     }
 
     @Test
-    void storeThatWasNeverFlushed_isNoStore() {
-        assertRefused(SampleStores.slices(new MemoryBackend(), 64));
+    void snapshotOfNeverFlushedStore_isRejected() {
+        assertRejected(SampleStores.chunks(new MemoryBackend(), 64));
     }
 }

@@ -1,7 +1,7 @@
 package io.actd.persistence.snapshot;
 
 import static io.actd.persistence.snapshot.SampleStores.CLUSTER;
-import static io.actd.persistence.snapshot.SampleStores.mark;
+import static io.actd.persistence.snapshot.SampleStores.metadata;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +13,7 @@ import io.actd.persistence.environment.Environment;
 import io.actd.persistence.environment.Failpoints;
 import io.actd.persistence.environment.SystemDisk;
 import io.actd.persistence.state.ConsistentIndexReader;
-import io.actd.persistence.testkit.FailpointSchedule.Reached;
+import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.persistence.testkit.SimulatedDisk;
 import io.actd.persistence.wal.Wal;
 import io.actd.persistence.wal.WalBatch;
@@ -47,66 +47,66 @@ class StoreDirectoriesTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Failpoints failpoints = new Failpoints();
     private final Environment environment = new Environment(Clock.system(), disk, new SplittableRandom(1), failpoints);
-    private final MemoryBackendFactory engines = new MemoryBackendFactory();
-    private final StoreDirectories stores = new StoreDirectories(engines, environment, SNAP);
+    private final MemoryBackendFactory backends = new MemoryBackendFactory();
+    private final StoreDirectories stores = new StoreDirectories(backends, environment, SNAP);
 
     static List<String> failpoints() {
         var names = new ArrayList<>(SnapshotFailpoints.ALL);
         names.addAll(List.of(WalFailpoints.BEFORE_WRITE, WalFailpoints.AFTER_WRITE, WalFailpoints.AFTER_SYNC));
-        names.add(WalFailpoints.AFTER_MARK);
+        names.add(WalFailpoints.AFTER_SNAPSHOT);
         return names;
     }
 
     @ParameterizedTest
     @MethodSource("failpoints")
-    void diesWhileInstalling_findsOneOrTheOther(String failpoint) throws IOException { // D17
+    void crashDuringInstall_recoversTheOldOrTheNewStore(String failpoint) throws IOException { // D17
         for (int seed = 0; seed < 20; seed++) {
             var test = new StoreDirectoriesTest();
-            test.story(failpoint, new SplittableRandom(seed));
+            test.scenario(failpoint, new SplittableRandom(seed));
         }
     }
 
-    private void story(String failpoint, SplittableRandom random) throws IOException {
+    private void scenario(String failpoint, SplittableRandom random) throws IOException {
         disk.createDirectories(SNAP);
         var leader = SampleStores.random(random.nextLong(), 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             // Behind what is committed the log differs from the leader's, at times beyond its mark.
             wal.append(
                     new WalBatch(entries(2, 1, random.nextBoolean() ? 60 : 120), new HardState(2, 1, 50), null, true));
-            fill(stores.open("db").engine(), 40, 2);
+            fill(stores.open("db").backend(), 40, 2);
             int left = random.nextInt(2);
-            failpoints.arm(failpoint, new DieAt(left));
-            install(wal, leader, mark(100, 3));
-        } catch (Reached expected) {
+            failpoints.arm(failpoint, new CrashAt(left));
+            install(wal, leader, metadata(100, 3));
+        } catch (FailpointException expected) {
             assertEquals("failpoint " + failpoint + " reached", expected.getMessage());
         }
         failpoints.disarm(failpoint);
         disk.crash(random);
-        engines.crash();
+        backends.crash();
         check(leader);
         check(leader);
     }
 
-    private static final class DieAt implements Failpoints.Action {
+    private static final class CrashAt implements Failpoints.Action {
         private int left;
 
-        DieAt(int left) {
+        CrashAt(int left) {
             this.left = left;
         }
 
         @Override
         public void hit(String name) {
-            if (left-- == 0) throw new Reached(name);
+            if (left-- == 0) throw new FailpointException(name);
         }
     }
 
     /** As the actors do it, in their order. */
-    private void install(Wal wal, Backend leader, SnapshotMetadata mark) {
-        try (var builder = stores.build(CLUSTER, mark)) {
-            for (var slice : SampleStores.slices(leader, 300))
-                builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+    private void install(Wal wal, Backend leader, SnapshotMetadata metadata) {
+        try (var restorer = stores.newRestorer(CLUSTER, metadata)) {
+            for (var chunk : SampleStores.chunks(leader, 300))
+                restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
         }
-        wal.append(new WalBatch(List.of(), new HardState(3, 0, mark.index()), mark, true));
+        wal.append(new WalBatch(List.of(), new HardState(3, 0, metadata.index()), metadata, true));
         stores.delete("db");
     }
 
@@ -114,9 +114,9 @@ class StoreDirectoriesTest {
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
             var log = wal.recovered();
             var store = stores.openFor(log);
-            long applied = ConsistentIndexReader.entry(store.engine()).index();
-            if (log.mark().index() == 100) {
-                assertEquals(SampleStores.rows(leader), SampleStores.rows(store.engine()));
+            long applied = ConsistentIndexReader.entry(store.backend()).index();
+            if (log.snapshot().index() == 100) {
+                assertEquals(SampleStores.records(leader), SampleStores.records(store.backend()));
                 assertEquals(100, log.lastIndex());
             } else {
                 assertEquals(40, applied);
@@ -126,11 +126,11 @@ class StoreDirectoriesTest {
         }
     }
 
-    private static void fill(Backend engine, long index, long term) {
-        var rows = new WriteBatch();
-        SampleStores.meta(rows, "consistent_index", index);
-        SampleStores.meta(rows, "term", term);
-        engine.write(rows, true);
+    private static void fill(Backend backend, long index, long term) {
+        var records = new WriteBatch();
+        SampleStores.meta(records, "consistent_index", index);
+        SampleStores.meta(records, "term", term);
+        backend.write(records, true);
     }
 
     private static List<Entry> entries(long term, long from, long to) {
@@ -140,18 +140,18 @@ class StoreDirectoriesTest {
     }
 
     @Test
-    void neverInstalled_isRemovedAtTheStart_alsoOnceTheLogHasPassedIt() throws IOException {
+    void storeNeverInstalled_isDeletedAtStartup() throws IOException {
         disk.createDirectories(SNAP);
         var leader = SampleStores.random(7, 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
-            try (var builder = stores.build(CLUSTER, mark(100, 3))) {
-                for (var slice : SampleStores.slices(leader, 300))
-                    builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+            try (var restorer = stores.newRestorer(CLUSTER, metadata(100, 3))) {
+                for (var chunk : SampleStores.chunks(leader, 300))
+                    restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
             }
             // Then the log caught up by itself, and the store in use with it.
             wal.append(new WalBatch(entries(3, 1, 200), new HardState(3, 1, 200), null, true));
-            fill(stores.open("db").engine(), 180, 3);
-            wal.append(new WalBatch(List.of(), null, mark(150, 3), true));
+            fill(stores.open("db").backend(), 180, 3);
+            wal.append(new WalBatch(List.of(), null, metadata(150, 3), true));
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS)) {
             assertEquals("db", stores.openFor(wal.recovered()).name());
@@ -160,29 +160,29 @@ class StoreDirectoriesTest {
     }
 
     @Test
-    void leftoverThatCanNotEvenBeRead_isRemoved(@TempDir Path directory) throws IOException {
+    void unreadableLeftoverStore_isDeleted(@TempDir Path directory) throws IOException {
         var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
         var realStores = new StoreDirectories(BackendFactory.NATIVE, real, directory);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
-            try (var used = realStores.open("db").engine()) {
+            try (var used = realStores.open("db").backend()) {
                 fill(used, 40, 2);
             }
-            realStores.build(CLUSTER, mark(100, 3)).close();
+            realStores.newRestorer(CLUSTER, metadata(100, 3)).close();
             var leftover = directory.resolve(StoreDirectories.nameOf(100));
             for (var name : real.disk().list(leftover)) {
                 if (name.startsWith("MANIFEST")) real.disk().delete(leftover.resolve(name));
             }
         }
         try (var wal = Wal.open(environment, WAL, OPTIONS);
-                var engine = realStores.openFor(wal.recovered()).engine()) {
-            assertEquals(40, ConsistentIndexReader.entry(engine).index());
+                var backend = realStores.openFor(wal.recovered()).backend()) {
+            assertEquals(40, ConsistentIndexReader.entry(backend).index());
         }
         assertEquals(List.of("db"), real.disk().list(directory));
     }
 
     @Test
-    void levelDb_isBuiltAndFoundAgain(@TempDir Path directory) throws IOException {
+    void restoredNativeStore_isOpenedAfterRestart(@TempDir Path directory) throws IOException {
         var real = new Environment(Clock.system(), new SystemDisk(), new SplittableRandom(1), new Failpoints());
         var snap = directory.resolve("snap");
         real.disk().createDirectories(snap);
@@ -190,20 +190,20 @@ class StoreDirectoriesTest {
         var leader = SampleStores.random(8, 100, 3);
         try (var wal = Wal.create(real, directory.resolve("wal"), new WalMetadata(1, CLUSTER), OPTIONS)) {
             wal.append(new WalBatch(entries(2, 1, 60), new HardState(2, 1, 50), null, true));
-            try (var old = realStores.open("db").engine()) {
+            try (var old = realStores.open("db").backend()) {
                 fill(old, 40, 2);
             }
-            try (var builder = realStores.build(CLUSTER, mark(100, 3))) {
-                for (var slice : SampleStores.slices(leader, 300))
-                    builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
+            try (var restorer = realStores.newRestorer(CLUSTER, metadata(100, 3))) {
+                for (var chunk : SampleStores.chunks(leader, 300))
+                    restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
             }
-            wal.append(new WalBatch(List.of(), new HardState(3, 0, 100), mark(100, 3), true));
+            wal.append(new WalBatch(List.of(), new HardState(3, 0, 100), metadata(100, 3), true));
         }
         try (var wal = Wal.open(real, directory.resolve("wal"), OPTIONS)) {
             var store = realStores.openFor(wal.recovered());
-            try (var engine = store.engine()) {
+            try (var backend = store.backend()) {
                 assertEquals(StoreDirectories.nameOf(100), store.name());
-                assertEquals(SampleStores.rows(leader), SampleStores.rows(engine));
+                assertEquals(SampleStores.records(leader), SampleStores.records(backend));
             }
         }
         assertEquals(List.of(StoreDirectories.nameOf(100)), real.disk().list(snap));

@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.delete;
 import static io.actd.persistence.state.TestRequests.get;
 import static io.actd.persistence.state.TestRequests.op;
@@ -47,16 +47,16 @@ class AlarmTest {
         return machine.alarm(request).getAlarmsList();
     }
 
-    private void accepted(InternalRaftRequest.Builder command) {
+    private void assertAccepted(InternalRaftRequest.Builder command) {
         assertInstanceOf(Outcome.Success.class, machine.apply(command).outcome());
     }
 
-    private void refused(EtcdError expected, InternalRaftRequest.Builder command) {
-        assertEquals(expected, refusal(machine.apply(command)));
+    private void assertRejected(EtcdError expected, InternalRaftRequest.Builder command) {
+        assertEquals(expected, errorOf(machine.apply(command)));
     }
 
     @Test
-    void get_lists_by_type_whatever_the_member() { // spec MT-2
+    void get_listsByTypeForAllMembers() { // spec MT-2
         ask(AlarmAction.ACTIVATE, 2, AlarmType.CORRUPT);
         ask(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE);
         assertEquals(
@@ -68,7 +68,7 @@ class AlarmTest {
     }
 
     @Test
-    void activate_adds_exactly_that_pair_once() { // spec MT-3
+    void activate_addsThatAlarmOnce() { // spec MT-3
         assertEquals(List.of(alarm(0, AlarmType.NOSPACE)), ask(AlarmAction.ACTIVATE, 0, AlarmType.NOSPACE));
         assertEquals(List.of(alarm(0, AlarmType.NOSPACE)), ask(AlarmAction.ACTIVATE, 0, AlarmType.NOSPACE));
         assertEquals(List.of(), ask(AlarmAction.ACTIVATE, 5, AlarmType.NONE));
@@ -76,7 +76,7 @@ class AlarmTest {
     }
 
     @Test
-    void deactivate_removes_exactly_that_pair() { // spec MT-4
+    void deactivate_removesOnlyThatAlarm() { // spec MT-4
         ask(AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE);
         assertEquals(List.of(), ask(AlarmAction.DEACTIVATE, 2, AlarmType.NOSPACE));
         assertEquals(List.of(), ask(AlarmAction.DEACTIVATE, 1, AlarmType.NONE));
@@ -85,14 +85,14 @@ class AlarmTest {
     }
 
     @Test
-    void undefined_action_is_refused() { // spec MT-4, §21 3
-        refused(
+    void undefinedAction_isRejected() { // spec MT-4, §21 3
+        assertRejected(
                 EtcdError.INVALID_ALARM_ACTION,
                 command().setAlarm(AlarmRequest.newBuilder().setActionValue(3)));
     }
 
     @Test
-    void alarms_survive_a_restart() { // spec FM-70
+    void alarms_surviveARestart() { // spec FM-70
         ask(AlarmAction.ACTIVATE, -1, AlarmType.NOSPACE);
         ask(AlarmAction.ACTIVATE, 0, AlarmType.CORRUPT);
         ask(AlarmAction.DEACTIVATE, 0, AlarmType.CORRUPT);
@@ -102,48 +102,49 @@ class AlarmTest {
     }
 
     @Test
-    void both_alarms_say_corrupt() { // etcd 3.7.1
+    void bothAlarmsActive_corruptTakesPrecedence() { // etcd 3.7.1
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);
-        assertTrue(
-                machine.state().stoppedForSpace(command().setPut(put("b", "1")).build()));
+        assertTrue(machine.state()
+                .isBlockedByNoSpaceAlarm(command().setPut(put("b", "1")).build()));
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
-        assertFalse(
-                machine.state().stoppedForSpace(command().setPut(put("b", "1")).build()));
-        refused(EtcdError.CORRUPT, command().setPut(put("b", "1")));
+        assertFalse(machine.state()
+                .isBlockedByNoSpaceAlarm(command().setPut(put("b", "1")).build()));
+        assertRejected(EtcdError.CORRUPT, command().setPut(put("b", "1")));
     }
 
     @Test
-    void nospace_stops_what_takes_space_only() { // spec MT-7; faults D20
+    void noSpaceAlarm_blocksOnlyCommandsThatUseSpace() { // spec MT-7; faults D20
         machine.grant(11, 60);
         machine.put(put("a", "1").setLease(11));
         ask(AlarmAction.ACTIVATE, 99, AlarmType.NOSPACE);
-        refused(EtcdError.NO_SPACE, command().setPut(put("b", "1")));
-        refused(EtcdError.NO_SPACE, StateMachineFixture.grantCommand(12, 60));
-        refused(EtcdError.NO_SPACE, command().setTxn(TxnRequest.newBuilder().addFailure(op(txn(op(put("b", "1")))))));
-        accepted(command().setTxn(txn(op(delete("zz")), op(get("a")))));
-        accepted(command().setDeleteRange(delete("zz")));
-        accepted(command().setCompaction(CompactionRequest.newBuilder().setRevision(1)));
-        accepted(StateMachineFixture.revokeCommand(11));
+        assertRejected(EtcdError.NO_SPACE, command().setPut(put("b", "1")));
+        assertRejected(EtcdError.NO_SPACE, StateMachineFixture.grantCommand(12, 60));
+        assertRejected(
+                EtcdError.NO_SPACE, command().setTxn(TxnRequest.newBuilder().addFailure(op(txn(op(put("b", "1")))))));
+        assertAccepted(command().setTxn(txn(op(delete("zz")), op(get("a")))));
+        assertAccepted(command().setDeleteRange(delete("zz")));
+        assertAccepted(command().setCompaction(CompactionRequest.newBuilder().setRevision(1)));
+        assertAccepted(StateMachineFixture.revokeCommand(11));
         assertEquals(0, machine.range(get("a")).getCount());
         ask(AlarmAction.DEACTIVATE, 99, AlarmType.NOSPACE);
-        accepted(command().setPut(put("b", "1")));
+        assertAccepted(command().setPut(put("b", "1")));
     }
 
     @Test
-    void corrupt_stops_every_change() { // spec MT-8
+    void corruptAlarm_blocksEveryChange() { // spec MT-8
         machine.grant(11, 60);
         machine.put("a", "1");
         ask(AlarmAction.ACTIVATE, 99, AlarmType.CORRUPT);
         ask(AlarmAction.ACTIVATE, 98, AlarmType.NOSPACE);
-        refused(EtcdError.CORRUPT, command().setPut(put("b", "1")));
-        refused(EtcdError.CORRUPT, command().setDeleteRange(delete("b")));
-        refused(EtcdError.CORRUPT, command().setTxn(txn(op(delete("b")))));
-        refused(
+        assertRejected(EtcdError.CORRUPT, command().setPut(put("b", "1")));
+        assertRejected(EtcdError.CORRUPT, command().setDeleteRange(delete("b")));
+        assertRejected(EtcdError.CORRUPT, command().setTxn(txn(op(delete("b")))));
+        assertRejected(
                 EtcdError.CORRUPT,
                 command().setCompaction(CompactionRequest.newBuilder().setRevision(1)));
-        refused(EtcdError.CORRUPT, StateMachineFixture.grantCommand(12, 60));
-        refused(EtcdError.CORRUPT, StateMachineFixture.revokeCommand(11));
-        accepted(command().setTxn(txn(op(get("a")))));
+        assertRejected(EtcdError.CORRUPT, StateMachineFixture.grantCommand(12, 60));
+        assertRejected(EtcdError.CORRUPT, StateMachineFixture.revokeCommand(11));
+        assertAccepted(command().setTxn(txn(op(get("a")))));
         assertEquals(1, machine.range(get("a")).getCount());
         assertInstanceOf(
                 Outcome.Success.class,
@@ -151,33 +152,32 @@ class AlarmTest {
     }
 
     @Test
-    void quota_counts_puts_and_grants() { // spec MT-5, MT-6, L-19
+    void quota_countsPutsAndGrants() { // spec MT-5, MT-6, L-19
         try (var small = new StateMachineFixture(new StateMachine.Options(7, 9, 500, 2))) {
             var state = small.state();
-            assertNull(state.spaceRefusal(command().setPut(put("k", "v")).build()));
+            assertNull(state.checkQuota(command().setPut(put("k", "v")).build()));
             var big = put("k", "v".repeat(243));
             assertEquals(
-                    EtcdError.NO_SPACE, state.spaceRefusal(command().setPut(big).build()));
-            assertNull(state.spaceRefusal(
-                    command().setPut(put("k", "v".repeat(242))).build()));
-            assertNull(state.spaceRefusal(StateMachineFixture.grantCommand(1, 1).build()));
+                    EtcdError.NO_SPACE, state.checkQuota(command().setPut(big).build()));
+            assertNull(
+                    state.checkQuota(command().setPut(put("k", "v".repeat(242))).build()));
+            assertNull(state.checkQuota(StateMachineFixture.grantCommand(1, 1).build()));
             var twice = txn(op(put("k", "v")), op(get("a")), op(txn(op(put("l", "v")))));
             assertEquals(
-                    EtcdError.NO_SPACE,
-                    state.spaceRefusal(command().setTxn(twice).build()));
+                    EtcdError.NO_SPACE, state.checkQuota(command().setTxn(twice).build()));
             var either = txn(op(put("k", "v"))).addFailure(op(put("l", "v")));
-            assertNull(state.spaceRefusal(command().setTxn(either).build()));
+            assertNull(state.checkQuota(command().setTxn(either).build()));
             for (int i = 0; i < 10; i++) small.put("k", "v".repeat(100));
             assertEquals(
                     EtcdError.NO_SPACE,
-                    state.spaceRefusal(StateMachineFixture.grantCommand(1, 1).build()));
-            assertNull(state.spaceRefusal(command().setDeleteRange(delete("k")).build()), "costs nothing");
+                    state.checkQuota(StateMachineFixture.grantCommand(1, 1).build()));
+            assertNull(state.checkQuota(command().setDeleteRange(delete("k")).build()), "costs nothing");
         }
     }
 
     @Test
-    void without_quota_nothing_is_refused() { // spec MT-5
+    void noQuota_nothingIsRejected() { // spec MT-5
         assertNull(machine.state()
-                .spaceRefusal(command().setPut(put("k", "v".repeat(1 << 20))).build()));
+                .checkQuota(command().setPut(put("k", "v".repeat(1 << 20))).build()));
     }
 }

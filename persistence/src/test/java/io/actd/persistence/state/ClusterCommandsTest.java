@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -61,8 +61,8 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void bootstrap_answers_nobody_and_makes_voters() { // spec FM-20, M-1
-        var first = machine.answers().get(0);
+    void bootstrap_addsVotersWithoutAResponse() { // spec FM-20, M-1
+        var first = machine.results().get(0);
         assertEquals(0, first.requestId());
         assertNull(first.outcome());
         assertEquals(Membership.of(Set.of(1L), Set.of()), first.membership());
@@ -75,7 +75,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void learner_is_added_then_promoted() { // spec M-3, M-5, M-10, M-12
+    void learner_isAddedThenPromoted() { // spec M-3, M-5, M-10, M-12
         var applied =
                 machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build()));
         assertEquals(50, applied.requestId());
@@ -85,51 +85,51 @@ class ClusterCommandsTest {
         assertTrue(machine.state().membership().learners().contains(4L));
         assertEquals(
                 EtcdError.TOO_MANY_LEARNERS,
-                refusal(machine.change(
+                errorOf(machine.change(
                         ConfChanges.add(51, member(5).setIsLearner(true).build()))));
         var promoted = machine.change(ConfChanges.promote(52, 4));
         assertEquals(Membership.of(Set.of(1L, 2L, 4L, BIG), Set.of()), promoted.membership());
         assertEquals(List.of("http://m4:2380"), find(4).getPeerURLsList(), "FM-20: nothing else changes");
-        assertEquals(EtcdError.MEMBER_NOT_LEARNER, refusal(machine.change(ConfChanges.promote(53, 4))));
-        assertEquals(EtcdError.MEMBER_NOT_FOUND, refusal(machine.change(ConfChanges.promote(54, 404))));
+        assertEquals(EtcdError.MEMBER_NOT_LEARNER, errorOf(machine.change(ConfChanges.promote(53, 4))));
+        assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.promote(54, 404))));
     }
 
     @Test
-    void added_member_needs_an_own_id_and_own_urls() { // spec M-4
+    void duplicateIdOrPeerUrl_isRejected() { // spec M-4
         assertEquals(
                 EtcdError.MEMBER_EXISTS,
-                refusal(machine.change(
+                errorOf(machine.change(
                         ConfChanges.add(50, member(2).clearPeerURLs().build()))));
         var taken = Member.newBuilder().setID(5).addPeerURLs("http://m2:2380").build();
         var applied = machine.change(ConfChanges.add(51, taken));
-        assertEquals(EtcdError.PEER_URL_EXISTS, refusal(applied));
+        assertEquals(EtcdError.PEER_URL_EXISTS, errorOf(applied));
         assertNull(applied.membership());
     }
 
     @Test
-    void update_changes_urls_only() { // spec M-9
+    void update_changesOnlyPeerUrls() { // spec M-9
         var applied = machine.change(ConfChanges.update(50, 2, List.of("http://new:1")));
         assertNull(applied.membership());
         assertEquals(List.of("http://new:1"), find(2).getPeerURLsList());
         assertEquals("n2", find(2).getName());
         machine.change(ConfChanges.update(51, 2, List.of("http://new:1")));
         assertEquals(
-                EtcdError.PEER_URL_EXISTS, refusal(machine.change(ConfChanges.update(52, 1, List.of("http://new:1")))));
-        assertEquals(EtcdError.MEMBER_NOT_FOUND, refusal(machine.change(ConfChanges.update(53, 9, List.of()))));
+                EtcdError.PEER_URL_EXISTS, errorOf(machine.change(ConfChanges.update(52, 1, List.of("http://new:1")))));
+        assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.update(53, 9, List.of()))));
         machine.change(ConfChanges.update(54, 2, List.of()));
         assertEquals(0, find(2).getPeerURLsCount());
     }
 
     @Test
-    void removed_member_never_comes_back() { // spec H-7, M-8
+    void removedMember_cannotBeAddedAgain() { // spec H-7, M-8
         var applied = machine.change(ConfChanges.remove(50, BIG));
         assertEquals(Membership.of(Set.of(1L, 2L), Set.of()), applied.membership());
         assertTrue(machine.state().members().wasRemoved(BIG));
-        assertEquals(EtcdError.MEMBER_NOT_FOUND, refusal(machine.change(ConfChanges.remove(51, BIG))));
+        assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.remove(51, BIG))));
         assertEquals(
                 EtcdError.MEMBER_NOT_FOUND,
-                refusal(machine.change(ConfChanges.add(52, member(BIG).build()))));
-        assertEquals(EtcdError.MEMBER_NOT_FOUND, refusal(machine.change(ConfChanges.remove(53, 404))));
+                errorOf(machine.change(ConfChanges.add(52, member(BIG).build()))));
+        assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(machine.change(ConfChanges.remove(53, 404))));
         machine.reopen();
         assertTrue(machine.state().members().wasRemoved(BIG));
         assertFalse(machine.state().members().wasRemoved(2));
@@ -137,18 +137,18 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void member_publishes_itself() { // spec M-2
+    void publish_storesNameAndClientUrls() { // spec M-2
         var attributes = Attributes.newBuilder().setName("new").addClientUrls("http://c:1");
         var publish = ClusterMemberAttrSetRequest.newBuilder().setMemberID(2).setMemberAttributes(attributes);
         machine.apply(command().setClusterMemberAttrSet(publish));
         machine.reopen();
         assertEquals(member(2).setName("new").addClientURLs("http://c:1").build(), find(2));
         var unknown = machine.apply(command().setClusterMemberAttrSet(publish.setMemberID(404)));
-        assertEquals(EtcdError.MEMBER_NOT_FOUND, refusal(unknown));
+        assertEquals(EtcdError.MEMBER_NOT_FOUND, errorOf(unknown));
     }
 
     @Test
-    void versions_are_kept() { // spec MT-17, FM-73, FM-68
+    void versions_surviveARestart() { // spec MT-17, FM-73, FM-68
         assertNull(machine.state().members().clusterVersion());
         setVersion("3.5.0");
         assertNull(machine.state().members().storageVersion());
@@ -168,18 +168,18 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void downgrade_is_kept_until_cancelled() { // spec MT-16, FM-73
+    void downgrade_persistsUntilCancelled() { // spec MT-16, FM-73
         machine.apply(command()
                 .setDowngradeInfoSet(
                         DowngradeInfoSetRequest.newBuilder().setEnabled(true).setVer("3.5.0")));
         machine.reopen();
         assertTrue(machine.state().members().downgradeInfo().getEnabled());
         assertEquals("3.5.0", machine.state().members().downgradeInfo().getTargetVersion());
-        try (var store = machine.state().flushed()) {
+        try (var store = machine.state().flushedView()) {
             assertEquals(
                     "3.5.0",
                     RecordCodec.text(EtcdRecords.value(
-                            store, Bucket.CLUSTER, ClusterTable.CLUSTER_VERSION, RecordCodec.ascii("3.6.0"))));
+                            store, Bucket.CLUSTER, ClusterTable.CLUSTER_VERSION, RecordCodec.utf8("3.6.0"))));
         }
         machine.apply(command().setDowngradeInfoSet(DowngradeInfoSetRequest.getDefaultInstance()));
         machine.reopen();
@@ -187,7 +187,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void membership_survives_a_restart() { // spec FM-72
+    void membership_survivesARestart() { // spec FM-72
         machine.change(ConfChanges.add(50, member(4).setIsLearner(true).build()));
         var before = machine.state().members().all();
         machine.reopen();
@@ -197,7 +197,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void context_must_name_the_member() { // spec FM-20
+    void contextNamesAnotherMember_violatesAnInvariant() { // spec FM-20
         var change = ConfChanges.parse(ConfChanges.add(50, member(4).build())).toBuilder()
                 .setNodeId(5)
                 .build();
@@ -205,7 +205,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void change_without_context_adds_a_bare_member() { // spec FM-20, --force-new-cluster
+    void changeWithoutContext_addsABareMember() { // spec FM-20, --force-new-cluster
         machine.change(ConfChange.newBuilder()
                 .setType(ConfChange.Type.AddNode)
                 .setNodeId(8)
@@ -215,7 +215,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void v2_entries_publish_members_and_versions() { // spec FM-42
+    void v2Entries_publishMembersAndVersions() { // spec FM-42
         v2("PUT", "/0/members/fd422379fda50e48/attributes", "{\"name\":\"old\",\"clientURLs\":[\"http://o:1\"]}");
         v2("PUT", "/0/version", "3.5.0");
         assertEquals("old", find(BIG).getName());
@@ -224,7 +224,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void other_v2_entries_have_no_effect() { // spec FM-42
+    void otherV2Entries_haveNoEffect() { // spec FM-42
         var applied = v2("PUT", "/1/foo", "bar");
         v2("SYNC", "", "");
         v2("DELETE", "/0/version", "");

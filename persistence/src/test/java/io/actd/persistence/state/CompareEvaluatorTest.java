@@ -44,7 +44,7 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void numbers_compare_signed() { // spec TX-13
+    void numbers_compareAsSigned() { // spec TX-13
         for (var target :
                 new CompareTarget[] {CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD, CompareTarget.LEASE
                 }) {
@@ -80,7 +80,7 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void values_compare_as_unsigned_bytes() { // spec TX-13
+    void values_compareAsUnsignedBytes() { // spec TX-13
         assertTrue(holds(valueIs("a", "v")));
         assertTrue(holds(valueIs("a", "u").setResult(CompareResult.GREATER)));
         assertTrue(holds(
@@ -90,7 +90,7 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void missing_key_has_zeros_and_no_value() { // spec TX-14
+    void missingKey_hasZerosAndNoValue() { // spec TX-14
         assertTrue(holds(number("x", CompareTarget.CREATE, CompareResult.EQUAL, 0)));
         assertTrue(holds(number("x", CompareTarget.VERSION, CompareResult.LESS, 1)));
         assertTrue(holds(number("x", CompareTarget.LEASE, CompareResult.NOT_EQUAL, 11)));
@@ -102,13 +102,13 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void range_compare_must_hold_for_every_key() { // spec TX-15
+    void rangeCompare_mustHoldForEveryKey() { // spec TX-15
         var all = bytes("z");
         assertTrue(
                 holds(number("a", CompareTarget.MOD, CompareResult.GREATER, 2).setRangeEnd(all)));
         assertFalse(
                 holds(number("a", CompareTarget.MOD, CompareResult.GREATER, 3).setRangeEnd(all)));
-        assertTrue(holds(valueIs("a", "u").setResult(CompareResult.GREATER).setRangeEnd(TestRequests.OPEN)));
+        assertTrue(holds(valueIs("a", "u").setResult(CompareResult.GREATER).setRangeEnd(TestRequests.OPEN_END)));
         assertTrue(
                 holds(number("x", CompareTarget.CREATE, CompareResult.EQUAL, 0).setRangeEnd(all)), "none there");
         assertFalse(holds(valueIs("x", "").setRangeEnd(all)));
@@ -117,7 +117,7 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void union_member_of_another_target_is_zero() { // spec TX-16
+    void unionMemberOfAnotherTarget_readsAsZero() { // spec TX-16
         assertFalse(
                 holds(compare("a", CompareTarget.VERSION, CompareResult.EQUAL).setModRevision(2)));
         assertTrue(
@@ -127,7 +127,7 @@ class CompareEvaluatorTest {
     }
 
     @Test
-    void undefined_numbers_have_fixed_meanings() { // spec TX-16
+    void undefinedEnumValues_haveFixedMeanings() { // spec TX-16
         assertTrue(holds(valueIs("a", "no").setResultValue(9)));
         assertTrue(holds(valueIs("a", "no").setTargetValue(9)));
         assertFalse(holds(valueIs("a", "no").setTargetValue(9).setResult(CompareResult.NOT_EQUAL)));

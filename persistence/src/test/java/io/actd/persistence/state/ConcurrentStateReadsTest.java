@@ -23,7 +23,7 @@ class ConcurrentStateReadsTest {
     private final AtomicBoolean done = new AtomicBoolean();
 
     @Test
-    void read_only_txn_sees_one_revision_whatever_is_written() throws Exception { // spec TX-17, TX-12
+    void readOnlyTxnDuringWrites_seesOneRevision() throws Exception { // spec TX-17, TX-12
         both(0);
         var readers = new ArrayList<Future<Long>>();
         try (var threads = Executors.newFixedThreadPool(2)) {

@@ -29,7 +29,7 @@ class ConfChangesTest {
     }
 
     @Test
-    void bootstrap_entry_is_that_of_etcd() { // spec FM-36
+    void bootstrapEntry_matchesEtcd() { // spec FM-36
         var expected = "0800" + "1000" + "18fcdbe6ebbeac989d9301" + "224d"
                 + "7b226964223a31303630383839383935343033383435353830342c227065657255524c73223a5b22"
                 + "687474703a2f2f3132372e302e302e313a3235383030225d2c226e616d65223a226e31227d";
@@ -37,7 +37,7 @@ class ConfChangesTest {
     }
 
     @Test
-    void contexts_are_those_of_etcd() { // spec FM-20
+    void contexts_matchEtcd() { // spec FM-20
         var added = Member.newBuilder().setID(5).addPeerURLs("http://h:1").build();
         assertEquals("{\"id\":5,\"peerURLs\":[\"http://h:1\"]}", contextOf(ConfChanges.add(1, added)));
         assertEquals(
@@ -51,7 +51,7 @@ class ConfChangesTest {
     }
 
     @Test
-    void types_and_ids_are_set() { // spec FM-19, FM-3
+    void encodedChange_hasTypeAndIds() { // spec FM-19, FM-3
         var learner = Member.newBuilder().setID(5).setIsLearner(true).build();
         assertEquals(
                 ConfChange.Type.AddLearnerNode,
@@ -65,20 +65,20 @@ class ConfChangesTest {
     }
 
     @Test
-    void member_rows_read_back() { // spec FM-72, FM-4
+    void memberRecord_roundTrips() { // spec FM-72, FM-4
         var member = N1.toBuilder()
                 .setIsLearner(true)
                 .addClientURLs("http://c:1?a=<b>&c")
                 .build();
-        assertEquals(member, MemberJson.member(MemberJson.member(member, MemberRegistration.PLAIN)));
+        assertEquals(member, MemberJson.member(MemberJson.member(member, MemberRegistration.DEFAULT)));
         assertEquals(
                 "{\"id\":10608898954038455804,\"peerURLs\":[\"http://127.0.0.1:25800\"],\"isLearner\":true,"
                         + "\"name\":\"n1\",\"clientURLs\":[\"http://c:1?a=<b>&c\"]}",
-                new String(MemberJson.member(member, MemberRegistration.PLAIN), UTF_8));
+                new String(MemberJson.member(member, MemberRegistration.DEFAULT), UTF_8));
     }
 
     @Test
-    void conf_state_leaves_out_empty_lists() { // spec FM-68
+    void confState_omitsEmptyLists() { // spec FM-68
         assertEquals(
                 "{\"voters\":[1,10608898954038455804],\"auto_leave\":false}",
                 new String(MemberJson.confState(Membership.of(Set.of(BIG, 1L), Set.of())), UTF_8));
@@ -88,13 +88,13 @@ class ConfChangesTest {
     }
 
     @Test
-    void downgrade_row_reads_back() { // spec FM-73
+    void downgradeRecord_roundTrips() { // spec FM-73
         var info = DowngradeInfo.newBuilder()
                 .setEnabled(true)
                 .setTargetVersion("3.4.0")
                 .build();
-        var row = MemberJson.downgrade(info);
-        assertEquals("{\"target-version\":\"3.4.0\",\"enabled\":true}", new String(row, UTF_8));
-        assertEquals(info, MemberJson.downgrade(row));
+        var record = MemberJson.downgrade(info);
+        assertEquals("{\"target-version\":\"3.4.0\",\"enabled\":true}", new String(record, UTF_8));
+        assertEquals(info, MemberJson.downgrade(record));
     }
 }

@@ -41,14 +41,14 @@ class InstalledStoreTest {
     private final StoreDirectories stores = new StoreDirectories(new MemoryBackendFactory(), environment, SNAP);
 
     /** The entries that a machine has applied, so that another machine can apply the same. */
-    private static final class Fed {
+    private static final class RandomLeader {
         final StateMachineFixture machine = new StateMachineFixture();
         final List<Entry> log = new ArrayList<>();
         private final SplittableRandom random;
         private final RandomCommands commands;
         private long nextMember = 2;
 
-        Fed(long seed) {
+        RandomLeader(long seed) {
             random = new SplittableRandom(seed);
             commands = new RandomCommands(seed);
             addMember(1);
@@ -98,32 +98,34 @@ class InstalledStoreTest {
         }
     }
 
-    private StateMachine.Loaded received(StateMachine behind, SnapshotEncoder copy) {
-        try (var builder = stores.build(StateMachineFixture.OPTIONS.clusterId(), copy.mark())) {
-            SnapshotEncoder.Slice slice;
+    private StateMachine.LoadedStore received(StateMachine behind, SnapshotEncoder snapshot) {
+        try (var restorer = stores.newRestorer(StateMachineFixture.OPTIONS.clusterId(), snapshot.metadata())) {
+            SnapshotEncoder.Chunk chunk;
             do {
-                slice = copy.next();
-                builder.add(ByteBuffer.wrap(slice.bytes()), slice.last());
-            } while (!slice.last());
+                chunk = snapshot.next();
+                restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
+            } while (!chunk.last());
         }
-        var engine = stores.open(StoreDirectories.nameOf(copy.mark().index())).engine();
-        return behind.load(new BufferedBackend(engine, environment.failpoints()));
+        var backend = stores.open(StoreDirectories.nameOf(snapshot.metadata().index()))
+                .backend();
+        return behind.load(new BufferedBackend(backend, environment.failpoints()));
     }
 
     @Test
-    void installed_isEqual_atEveryKeptRevision_andStaysEqual() throws IOException {
+    void installedSnapshot_equalsTheLeaderAtEveryRetainedRevision() throws IOException {
         environment.disk().createDirectories(SNAP);
         for (int seed = 0; seed < 60; seed++) {
-            var leader = new Fed(seed);
+            var leader = new RandomLeader(seed);
             leader.some(40 + seed * 3);
             leader.machine.flush();
             int mark = leader.log.size();
             var behind = leader.behind(environment, mark / 3);
-            try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId(), 200)) {
+            try (var snapshot =
+                    SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId(), 200)) {
                 leader.some(30); // goes on while it is copied
-                var loaded = received(behind, copy);
-                assertEquals(mark, loaded.mark().index());
-                assertEquals(copy.mark(), loaded.mark());
+                var loaded = received(behind, snapshot);
+                assertEquals(mark, loaded.snapshotMetadata().index());
+                assertEquals(snapshot.metadata(), loaded.snapshotMetadata());
                 long puts = behind.store().operations().puts();
                 behind.install(loaded).close();
                 assertEquals(puts, behind.store().operations().puts());
@@ -135,7 +137,7 @@ class InstalledStoreTest {
     }
 
     private static void assertEqualStates(StateMachine one, StateMachine other) {
-        assertEquals(one.mark(), other.mark());
+        assertEquals(one.snapshotMetadata(), other.snapshotMetadata());
         assertEquals(one.members().all(), other.members().all());
         assertEquals(one.alarms().active(AlarmType.NONE), other.alarms().active(AlarmType.NONE));
         assertEquals(one.leases().all(), other.leases().all());
@@ -153,7 +155,7 @@ class InstalledStoreTest {
             // A machine that carried a compaction out answers with the hash taken before it (spec FM-76).
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
             else assertEquals(one.store().compactedRevision(), at);
-            var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN);
+            var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN_END);
             assertEquals(one.store().range(all, at, 0), other.store().range(all, at, 0));
         }
     }
@@ -164,15 +166,15 @@ class InstalledStoreTest {
     }
 
     @Test
-    void readOnTheOldStore_endsOrBeginsAnew() throws IOException {
+    void readOnReplacedStore_failsWhileTheStateMachineServesTheNewOne() throws IOException {
         environment.disk().createDirectories(SNAP);
-        var leader = new Fed(3);
+        var leader = new RandomLeader(3);
         leader.some(80);
         leader.machine.flush();
         var behind = leader.behind(environment, 20);
         var old = behind.store();
-        try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
-            behind.install(received(behind, copy)).close();
+        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
+            behind.install(received(behind, snapshot)).close();
         }
         // A reader that holds the old store is told; one that asks the state machine never notices.
         assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
@@ -182,13 +184,13 @@ class InstalledStoreTest {
     @Test
     void olderStore_isNeverInstalled() throws IOException {
         environment.disk().createDirectories(SNAP);
-        var leader = new Fed(4);
+        var leader = new RandomLeader(4);
         leader.some(30);
         leader.machine.flush();
-        try (var copy = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
+        try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
             leader.some(10);
             var ahead = leader.behind(environment, leader.log.size());
-            var loaded = received(ahead, copy);
+            var loaded = received(ahead, snapshot);
             assertThrows(Invariant.ViolationError.class, () -> ahead.install(loaded));
         }
     }

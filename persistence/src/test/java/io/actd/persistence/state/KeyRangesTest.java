@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 
 /** The ranges that permissions cover together, compared with asking each permission for each key (spec A-16). */
 class KeyRangesTest {
-    private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
+    private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
     /** All keys of up to three letters, where a letter may also be the zero byte: it makes the next possible key. */
     private static final List<ByteString> KEYS = keys();
 
     private static List<ByteString> keys() {
-        var letters = List.of(OPEN, ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b"));
+        var letters = List.of(OPEN_END, ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b"));
         var keys = new ArrayList<>(letters);
         for (int from = 0, length = 2; length <= 3; length++) {
             int to = keys.size();
@@ -34,7 +34,7 @@ class KeyRangesTest {
 
     private static ByteString anyEnd(Random random) {
         return switch (random.nextInt(8)) {
-            case 0 -> OPEN;
+            case 0 -> OPEN_END;
             case 1, 2 -> ByteString.EMPTY;
             default -> any(random);
         };
@@ -58,12 +58,12 @@ class KeyRangesTest {
             // Between two keys of the list there may be others, which no permission ends at: longer by a zero byte.
             boolean all = covered(permissions, key)
                     && KEYS.stream()
-                            .flatMap(one -> List.of(one, one.concat(OPEN)).stream())
+                            .flatMap(one -> List.of(one, one.concat(OPEN_END)).stream())
                             .filter(asked::contains)
                             .allMatch(one -> covered(permissions, one))
-                    && (!end.equals(OPEN)
+                    && (!end.equals(OPEN_END)
                             || permissions.stream()
-                                    .anyMatch(one -> one.getRangeEnd().equals(OPEN)));
+                                    .anyMatch(one -> one.getRangeEnd().equals(OPEN_END)));
             int split = random.nextInt(permissions.size() + 1);
             var roles = List.of(
                     KeyRanges.of(permissions.subList(0, split)),
@@ -75,7 +75,7 @@ class KeyRangesTest {
     private static boolean isRange(Permission one) {
         var end = one.getRangeEnd();
         return end.isEmpty()
-                || end.equals(OPEN)
+                || end.equals(OPEN_END)
                 || ByteString.unsignedLexicographicalComparator().compare(one.getKey(), end) < 0;
     }
 

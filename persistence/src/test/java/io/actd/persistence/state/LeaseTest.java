@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.bytes;
 import static io.actd.persistence.state.TestRequests.delete;
 import static io.actd.persistence.state.TestRequests.everything;
@@ -43,7 +43,7 @@ class LeaseTest {
     }
 
     @Test
-    void grant_answers_the_effective_life() { // spec L-1, L-2, L-3
+    void grant_returnsTheEffectiveTtl() { // spec L-1, L-2, L-3
         var applied = machine.apply(StateMachineFixture.grantCommand(11, 60));
         var response = StateMachineFixture.ok(LeaseGrantResponse.class, applied);
         assertEquals(11, response.getID());
@@ -55,31 +55,31 @@ class LeaseTest {
     }
 
     @Test
-    void life_is_raised_to_the_minimum() { // spec L-2
+    void ttlBelowMinimum_isRaised() { // spec L-2
         assertEquals(2, machine.grant(1, 0).getTTL());
         assertEquals(2, machine.grant(2, -5).getTTL());
         assertEquals(2, machine.grant(3, 1).getTTL());
         assertEquals(9_000_000_000L, machine.grant(4, 9_000_000_000L).getTTL());
         assertEquals(
                 EtcdError.LEASE_TTL_TOO_LARGE,
-                refusal(machine.apply(StateMachineFixture.grantCommand(5, 9_000_000_001L))));
+                errorOf(machine.apply(StateMachineFixture.grantCommand(5, 9_000_000_001L))));
     }
 
     @Test
-    void negative_ids_are_ids_and_used_ones_are_refused() { // spec L-1; faults D7
+    void grant_acceptsNegativeIdsAndRejectsUsedOnes() { // spec L-1; faults D7
         assertEquals(-3, machine.grant(-3, 10).getID());
-        assertEquals(EtcdError.LEASE_EXISTS, refusal(machine.apply(StateMachineFixture.grantCommand(-3, 10))));
+        assertEquals(EtcdError.LEASE_EXISTS, errorOf(machine.apply(StateMachineFixture.grantCommand(-3, 10))));
         assertEquals(
                 EtcdError.LEASE_TTL_TOO_LARGE,
-                refusal(machine.apply(StateMachineFixture.grantCommand(-3, Long.MAX_VALUE))),
+                errorOf(machine.apply(StateMachineFixture.grantCommand(-3, Long.MAX_VALUE))),
                 "too large comes first");
-        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(StateMachineFixture.grantCommand(0, 10))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(StateMachineFixture.grantCommand(0, 10))));
         machine.grant(4, 10);
         assertEquals(List.of(new LeaseInfo(-3, 10, 0, 0), new LeaseInfo(4, 10, 0, 0)), leases().all());
     }
 
     @Test
-    void revoke_deletes_the_keys_ascending_at_one_revision() { // spec L-4, R-10
+    void revoke_deletesKeysInOrderAtOneRevision() { // spec L-4, R-10
         machine.grant(11, 60);
         for (var key : List.of("c", "a", "b")) machine.put(put(key, "v").setLease(11));
         machine.put("d", "stays");
@@ -97,14 +97,14 @@ class LeaseTest {
     }
 
     @Test
-    void revoke_without_keys_has_no_revision() { // spec L-4, R-3; faults L3
+    void revokeWithoutKeys_usesNoRevision() { // spec L-4, R-3; faults L3
         machine.grant(11, 60);
         assertEquals(1, machine.revoke(11).getHeader().getRevision());
-        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(StateMachineFixture.revokeCommand(11))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(StateMachineFixture.revokeCommand(11))));
     }
 
     @Test
-    void key_belongs_to_the_lease_of_its_last_put() { // spec L-9, P-3, D-4, R-7
+    void key_belongsToTheLeaseOfItsLastPut() { // spec L-9, P-3, D-4, R-7
         machine.grant(11, 60);
         machine.grant(12, 60);
         machine.put(put("a", "1").setLease(11));
@@ -123,7 +123,7 @@ class LeaseTest {
     }
 
     @Test
-    void detached_key_survives_the_revocation() { // spec L-9
+    void detachedKey_survivesRevoke() { // spec L-9
         machine.grant(11, 60);
         machine.put(put("a", "1").setLease(11));
         machine.put(put("b", "1").setLease(11));
@@ -133,7 +133,7 @@ class LeaseTest {
     }
 
     @Test
-    void checkpoints_are_kept_until_cleared() { // spec L-7, FM-69
+    void checkpoint_persistsUntilCleared() { // spec L-7, FM-69
         machine.grant(11, 600);
         var applied = checkpoint(11, 400);
         assertEquals(List.of(new LeaseChange.Checkpointed(11, 400)), applied.leaseChanges());
@@ -145,7 +145,7 @@ class LeaseTest {
     }
 
     @Test
-    void leases_and_attachments_survive_a_restart() { // spec L-18
+    void leasesAndAttachments_surviveARestart() { // spec L-18
         machine.grant(11, 60);
         machine.grant(-12, 70);
         machine.grant(13, 80);

@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.bytes;
 import static io.actd.persistence.state.TestRequests.delete;
 import static io.actd.persistence.state.TestRequests.everything;
@@ -30,97 +30,97 @@ class PutAndDeleteTest {
         machine.close();
     }
 
-    private KeyValue pair(String key) {
+    private KeyValue keyValue(String key) {
         return machine.range(get(key)).getKvs(0);
     }
 
     @Test
-    void first_change_is_revision_2() { // spec R-1, H-1, H-2
+    void firstChange_isRevision2() { // spec R-1, H-1, H-2
         assertEquals(1, machine.range(get("a")).getHeader().getRevision());
         var header = machine.put("a", "1").getHeader();
         assertEquals(StateMachineFixture.HEADERS.at(2), header);
     }
 
     @Test
-    void each_put_is_a_change_even_of_the_same_value() { // spec
+    void putOfTheSameValue_isAChange() { // spec
         machine.put("a", "1");
         machine.put("a", "1");
-        var pair = pair("a");
-        assertEquals(2, pair.getCreateRevision());
-        assertEquals(3, pair.getModRevision());
-        assertEquals(2, pair.getVersion());
+        var keyValue = keyValue("a");
+        assertEquals(2, keyValue.getCreateRevision());
+        assertEquals(3, keyValue.getModRevision());
+        assertEquals(2, keyValue.getVersion());
     }
 
     @Test
-    void delete_ends_the_incarnation() { // spec R-6
+    void putAfterDelete_startsANewGeneration() { // spec R-6
         machine.put("a", "1");
         machine.put("a", "2");
         machine.delete(delete("a"));
         machine.put("a", "3");
-        var pair = pair("a");
-        assertEquals(5, pair.getCreateRevision());
-        assertEquals(5, pair.getModRevision());
-        assertEquals(1, pair.getVersion());
+        var keyValue = keyValue("a");
+        assertEquals(5, keyValue.getCreateRevision());
+        assertEquals(5, keyValue.getModRevision());
+        assertEquals(1, keyValue.getVersion());
     }
 
     @Test
-    void prev_kv_is_the_pair_before() { // spec P-4
+    void prevKv_isThePreviousKeyValue() { // spec P-4
         assertFalse(machine.put(put("a", "1").setPrevKv(true)).hasPrevKv());
-        var before = pair("a");
+        var before = keyValue("a");
         assertEquals(before, machine.put(put("a", "2").setPrevKv(true)).getPrevKv());
         assertFalse(machine.put("a", "3").hasPrevKv());
     }
 
     @Test
-    void ignore_value_keeps_the_value() { // spec P-5
+    void ignoreValue_keepsTheValue() { // spec P-5
         var keep = put("a", "").setIgnoreValue(true);
-        assertEquals(EtcdError.KEY_NOT_FOUND, refusal(machine.apply(command().setPut(keep))));
+        assertEquals(EtcdError.KEY_NOT_FOUND, errorOf(machine.apply(command().setPut(keep))));
         assertEquals(1, machine.state().store().revision(), "O-4: a refused put has no revision");
         machine.put("a", "1");
         machine.put(keep);
-        assertEquals("1", pair("a").getValue().toStringUtf8());
-        assertEquals(2, pair("a").getVersion());
-        assertEquals(3, pair("a").getModRevision());
+        assertEquals("1", keyValue("a").getValue().toStringUtf8());
+        assertEquals(2, keyValue("a").getVersion());
+        assertEquals(3, keyValue("a").getModRevision());
     }
 
     @Test
-    void ignore_lease_keeps_the_lease() { // spec P-6, P-7
+    void ignoreLease_keepsTheLease() { // spec P-6, P-7
         machine.grant(11, 60);
         machine.put(put("a", "1").setLease(11));
         machine.put(put("a", "2").setIgnoreLease(true));
-        assertEquals(11, pair("a").getLease());
+        assertEquals(11, keyValue("a").getLease());
         machine.put(put("a", "").setIgnoreLease(true).setIgnoreValue(true));
-        assertEquals("2", pair("a").getValue().toStringUtf8());
+        assertEquals("2", keyValue("a").getValue().toStringUtf8());
         assertEquals(
                 List.of(bytes("a")), StateMachineFixture.keysOf(machine.state().leases(), 11));
     }
 
     @Test
-    void lease_is_checked_before_the_key() { // spec P-2, P-7
+    void put_checksTheLeaseBeforeTheKey() { // spec P-2, P-7
         var put = put("a", "").setLease(404).setIgnoreValue(true);
-        assertEquals(EtcdError.LEASE_NOT_FOUND, refusal(machine.apply(command().setPut(put))));
+        assertEquals(EtcdError.LEASE_NOT_FOUND, errorOf(machine.apply(command().setPut(put))));
     }
 
     @Test
-    void a_put_is_one_event() { // spec W-11
+    void put_emitsOneEvent() { // spec W-11
         var applied = machine.apply(command().setPut(put("a", "1")));
         var events = applied.events();
         assertNotNull(events);
         assertEquals(2, events.revision());
-        assertEquals(List.of(Event.newBuilder().setKv(pair("a")).build()), events.events());
+        assertEquals(List.of(Event.newBuilder().setKv(keyValue("a")).build()), events.events());
     }
 
     @Test
-    void delete_takes_all_keys_of_the_range_at_one_revision() { // spec D-1, D-2, R-2
+    void deleteRange_deletesAllKeysAtOneRevision() { // spec D-1, D-2, R-2
         machine.put("a", "1");
         machine.put("b", "2");
         machine.put("c", "3");
-        var pairs = machine.range(everything()).getKvsList();
+        var keyValues = machine.range(everything()).getKvsList();
         var applied = machine.apply(command().setDeleteRange(delete("a", "c").setPrevKv(true)));
         var response = StateMachineFixture.ok(DeleteRangeResponse.class, applied);
         assertEquals(2, response.getDeleted());
         assertEquals(5, response.getHeader().getRevision());
-        assertEquals(pairs.subList(0, 2), response.getPrevKvsList());
+        assertEquals(keyValues.subList(0, 2), response.getPrevKvsList());
         var events = applied.events();
         assertNotNull(events);
         assertEquals(2, events.events().size());
@@ -131,7 +131,7 @@ class PutAndDeleteTest {
     }
 
     @Test
-    void delete_has_no_limit() { // spec D-5
+    void deleteRange_hasNoLimit() { // spec D-5
         for (int i = 0; i < 20_000; i++) machine.put("k" + i, "v");
         var response = StateMachineFixture.ok(
                 DeleteRangeResponse.class, machine.apply(command().setDeleteRange(delete("k", "l"))));
@@ -140,7 +140,7 @@ class PutAndDeleteTest {
     }
 
     @Test
-    void deleting_nothing_is_no_change() { // spec D-3, R-3
+    void deletingNothing_isNoChange() { // spec D-3, R-3
         machine.put("a", "1");
         var applied = machine.apply(command().setDeleteRange(delete("b").setPrevKv(true)));
         assertNull(applied.events());
@@ -151,18 +151,20 @@ class PutAndDeleteTest {
     }
 
     @Test
-    void open_ended_delete_reaches_all_above() { // spec store.md, K-1
+    void openEndedDelete_deletesAllGreaterKeys() { // spec store.md, K-1
         machine.put("a", "1");
         machine.put("b", "2");
         machine.put("c", "3");
         assertEquals(
-                2, machine.delete(delete("b").setRangeEnd(TestRequests.OPEN)).getDeleted());
+                2,
+                machine.delete(delete("b").setRangeEnd(TestRequests.OPEN_END)).getDeleted());
         assertEquals(
-                1, machine.delete(delete("\0").setRangeEnd(TestRequests.OPEN)).getDeleted());
+                1,
+                machine.delete(delete("\0").setRangeEnd(TestRequests.OPEN_END)).getDeleted());
     }
 
     @Test
-    void keys_order_as_unsigned_bytes() { // spec store.md
+    void keys_sortAsUnsignedBytes() { // spec store.md
         machine.put(put("", "high").setKey(ByteString.copyFrom(new byte[] {(byte) 0xff})));
         machine.put("a", "low");
         assertEquals("low", machine.range(everything()).getKvs(0).getValue().toStringUtf8());

@@ -125,7 +125,7 @@ final class RandomCommands {
     }
 
     private ByteString end() {
-        return chance(25) ? TestRequests.OPEN : key();
+        return chance(25) ? TestRequests.OPEN_END : key();
     }
 
     private ByteString value() {

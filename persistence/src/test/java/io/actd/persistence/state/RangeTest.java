@@ -1,6 +1,6 @@
 package io.actd.persistence.state;
 
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.bytes;
 import static io.actd.persistence.state.TestRequests.delete;
 import static io.actd.persistence.state.TestRequests.everything;
@@ -46,7 +46,7 @@ class RangeTest {
 
     private static List<String> keys(RangeResponse response) {
         var keys = new ArrayList<String>();
-        for (var pair : response.getKvsList()) keys.add(pair.getKey().toStringUtf8());
+        for (var kv : response.getKvsList()) keys.add(kv.getKey().toStringUtf8());
         return keys;
     }
 
@@ -55,22 +55,22 @@ class RangeTest {
     }
 
     @Test
-    void default_order_is_by_key() { // spec RG-11, §4
+    void defaultOrder_isByKey() { // spec RG-11, §4
         assertEquals(List.of("a", "b", "c", "d"), keys(everything()));
         assertEquals(List.of("b", "c"), keys(range("b", "d")));
-        assertEquals(List.of("c", "d"), keys(get("c").setRangeEnd(TestRequests.OPEN)));
+        assertEquals(List.of("c", "d"), keys(get("c").setRangeEnd(TestRequests.OPEN_END)));
         assertEquals(List.of("b"), keys(get("b")));
     }
 
     @Test
-    void missing_key_and_reversed_range_are_empty() { // spec RG-15, K-3
+    void missingKeyOrReversedRange_isEmpty() { // spec RG-15, K-3
         assertEquals(0, machine.range(get("zz")).getCount());
         assertEquals(List.of(), keys(range("c", "a")));
         assertEquals(List.of(), keys(range("c", "c")));
     }
 
     @Test
-    void limit_cuts_and_more_tells() { // spec RG-6, RG-7
+    void limit_truncatesAndSetsMore() { // spec RG-6, RG-7
         var two = machine.range(everything().setLimit(2));
         assertEquals(List.of("a", "b"), keys(two));
         assertTrue(two.getMore());
@@ -82,7 +82,7 @@ class RangeTest {
     }
 
     @Test
-    void count_only_counts_everything() { // spec RG-8
+    void countOnly_ignoresLimitAndFilters() { // spec RG-8
         var response = machine.range(
                 everything().setCountOnly(true).setLimit(1).setMinModRevision(5).setSortTarget(SortTarget.MOD));
         assertEquals(0, response.getKvsCount());
@@ -91,15 +91,15 @@ class RangeTest {
     }
 
     @Test
-    void keys_only_leaves_out_values() { // spec RG-9
-        for (var pair : machine.range(everything().setKeysOnly(true)).getKvsList()) {
-            assertEquals(ByteString.EMPTY, pair.getValue());
-            assertTrue(pair.getModRevision() > 1 && pair.getVersion() > 0);
+    void keysOnly_omitsValues() { // spec RG-9
+        for (var kv : machine.range(everything().setKeysOnly(true)).getKvsList()) {
+            assertEquals(ByteString.EMPTY, kv.getValue());
+            assertTrue(kv.getModRevision() > 1 && kv.getVersion() > 0);
         }
     }
 
     @Test
-    void filters_are_inclusive_and_come_before_the_limit() { // spec RG-10, RG-7
+    void filters_areInclusiveAndPrecedeTheLimit() { // spec RG-10, RG-7
         assertEquals(List.of("a", "c"), keys(everything().setMinModRevision(4).setMaxModRevision(5)));
         assertEquals(
                 List.of("b", "c"), keys(everything().setMinCreateRevision(2).setMaxCreateRevision(3)));
@@ -111,7 +111,7 @@ class RangeTest {
     }
 
     @Test
-    void sorting_comes_before_the_limit() { // spec RG-12
+    void sorting_precedesTheLimit() { // spec RG-12
         assertEquals(
                 List.of("d", "c"),
                 keys(everything().setSortOrder(SortOrder.DESCEND).setLimit(2)));
@@ -129,7 +129,7 @@ class RangeTest {
     }
 
     @Test
-    void reads_at_a_revision_see_the_past() { // spec RG-4, RG-5, H-2
+    void readAtARevision_seesThePast() { // spec RG-4, RG-5, H-2
         machine.delete(delete("a"));
         var past = machine.range(everything().setRevision(4));
         assertEquals(List.of("a", "b", "c"), keys(past));
@@ -138,40 +138,40 @@ class RangeTest {
         assertEquals(List.of("b", "c", "d"), keys(everything().setRevision(-5)));
         assertEquals(
                 EtcdError.FUTURE_REVISION,
-                refusal(machine.state().range(everything().setRevision(8).build())));
+                errorOf(machine.state().range(everything().setRevision(8).build())));
     }
 
     @Test
-    void reads_below_the_compacted_revision_are_refused() { // spec RG-4, C-2, C-4
+    void readBelowTheCompactedRevision_isRejected() { // spec RG-4, C-2, C-4
         machine.compact(5);
         assertEquals(
                 EtcdError.COMPACTED,
-                refusal(machine.state().range(everything().setRevision(4).build())));
+                errorOf(machine.state().range(everything().setRevision(4).build())));
         assertEquals(List.of("a", "b", "c"), keys(everything().setRevision(5)));
         assertEquals(List.of("a", "b", "c", "d"), keys(everything().setRevision(-1)));
     }
 
     @Test
-    void compaction_is_bounded_by_both_revisions() { // spec C-1, C-5
-        assertEquals(EtcdError.FUTURE_REVISION, refusal(compact(7)));
-        assertEquals(EtcdError.COMPACTED, refusal(compact(-1)));
+    void compaction_isBoundedByCompactedAndCurrentRevision() { // spec C-1, C-5
+        assertEquals(EtcdError.FUTURE_REVISION, errorOf(compact(7)));
+        assertEquals(EtcdError.COMPACTED, errorOf(compact(-1)));
         var applied = compact(0);
         assertTrue(applied.compacted(), "0 is accepted once");
-        assertEquals(EtcdError.COMPACTED, refusal(compact(0)));
+        assertEquals(EtcdError.COMPACTED, errorOf(compact(0)));
         var full = compact(6);
         assertEquals(
                 6,
                 StateMachineFixture.ok(CompactionResponse.class, full)
                         .getHeader()
                         .getRevision());
-        assertFalse(refused(6).compacted());
+        assertFalse(assertRejected(6).compacted());
         assertEquals(bytes("1"), machine.range(get("c")).getKvs(0).getValue());
         assertEquals(6, machine.state().store().revision());
     }
 
-    private ApplyResult refused(long revision) {
+    private ApplyResult assertRejected(long revision) {
         var applied = compact(revision);
-        assertEquals(EtcdError.COMPACTED, refusal(applied));
+        assertEquals(EtcdError.COMPACTED, errorOf(applied));
         return applied;
     }
 
@@ -181,7 +181,7 @@ class RangeTest {
     }
 
     @Test
-    void range_through_the_log_has_no_effect() { // spec FM-38
+    void rangeInTheLog_hasNoEffect() { // spec FM-38
         var applied = machine.apply(StateMachineFixture.command().setRange(get("a")));
         assertEquals(List.of(), keys(StateMachineFixture.ok(RangeResponse.class, applied)));
         assertEquals(6, machine.put(put("a", "4")).getHeader().getRevision() - 1);

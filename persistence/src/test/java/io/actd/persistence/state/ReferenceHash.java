@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /** HashKV straight from its definition (spec MT-15). */
 final class ReferenceHash {
-    private record Change(long main, int sub, boolean deletes, KeyValue pair) {}
+    private record Change(long main, int sub, boolean deletes, KeyValue kv) {}
 
     private final List<Change> changes = new ArrayList<>();
 
@@ -47,10 +47,10 @@ final class ReferenceHash {
             crc.update(
                     change.deletes
                             ? KeyValue.newBuilder()
-                                    .setKey(change.pair.getKey())
+                                    .setKey(change.kv.getKey())
                                     .build()
                                     .toByteArray()
-                            : change.pair.toByteArray());
+                            : change.kv.toByteArray());
         }
         return (int) crc.getValue();
     }
@@ -58,7 +58,7 @@ final class ReferenceHash {
     private Set<Change> latestAt(long revision) {
         Map<ByteString, Change> latest = new HashMap<>();
         for (var change : changes) {
-            if (change.main <= revision) latest.put(change.pair.getKey(), change);
+            if (change.main <= revision) latest.put(change.kv.getKey(), change);
         }
         return new HashSet<>(latest.values());
     }

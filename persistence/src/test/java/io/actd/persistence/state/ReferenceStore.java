@@ -35,12 +35,12 @@ import java.util.TreeMap;
  * with the product.
  */
 final class ReferenceStore {
-    private static final class Refused extends RuntimeException {
+    private static final class RejectedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final EtcdError refusal;
+        private final EtcdError error;
 
-        Refused(EtcdError refusal) {
-            this.refusal = refusal;
+        RejectedException(EtcdError error) {
+            this.error = error;
         }
     }
 
@@ -72,7 +72,7 @@ final class ReferenceStore {
 
     List<ByteString> keysOf(long leaseId) {
         var keys = new ArrayList<ByteString>();
-        for (var pair : now.values()) if (pair.getLease() == leaseId) keys.add(pair.getKey());
+        for (var kv : now.values()) if (kv.getLease() == leaseId) keys.add(kv.getKey());
         return keys;
     }
 
@@ -106,8 +106,8 @@ final class ReferenceStore {
                                                                             .getTTL())
                                                             : revoke(command.getLeaseRevoke()
                                                                     .getID()));
-        } catch (Refused e) {
-            return Outcome.failure(e.refusal);
+        } catch (RejectedException e) {
+            return Outcome.failure(e.error);
         }
     }
 
@@ -117,8 +117,8 @@ final class ReferenceStore {
             return Outcome.success(range(request)
                     .setHeader(StateMachineFixture.HEADERS.at(revision))
                     .build());
-        } catch (Refused e) {
-            return Outcome.failure(e.refusal);
+        } catch (RejectedException e) {
+            return Outcome.failure(e.error);
         }
     }
 
@@ -137,8 +137,8 @@ final class ReferenceStore {
     }
 
     private CompactionResponse compact(long at) {
-        if (at <= compacted) throw new Refused(EtcdError.COMPACTED);
-        if (at > revision) throw new Refused(EtcdError.FUTURE_REVISION);
+        if (at <= compacted) throw new RejectedException(EtcdError.COMPACTED);
+        if (at > revision) throw new RejectedException(EtcdError.FUTURE_REVISION);
         compacted = at;
         return CompactionResponse.newBuilder()
                 .setHeader(StateMachineFixture.HEADERS.at(revision))
@@ -146,7 +146,7 @@ final class ReferenceStore {
     }
 
     private LeaseGrantResponse grant(long id, long ttl) {
-        if (leases.containsKey(id)) throw new Refused(EtcdError.LEASE_EXISTS);
+        if (leases.containsKey(id)) throw new RejectedException(EtcdError.LEASE_EXISTS);
         leases.put(id, Math.max(2, ttl));
         return LeaseGrantResponse.newBuilder()
                 .setHeader(StateMachineFixture.HEADERS.at(revision))
@@ -174,7 +174,7 @@ final class ReferenceStore {
             var response = execute(txn, before);
             commit();
             return response.setHeader(StateMachineFixture.HEADERS.at(revision)).build();
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             now = scratch;
             events = new ArrayList<>();
             throw e;
@@ -199,22 +199,22 @@ final class ReferenceStore {
     private TxnResponse.Builder execute(TxnRequest txn, NavigableMap<ByteString, KeyValue> before) {
         var response = TxnResponse.newBuilder().setSucceeded(holds(txn, before));
         for (var op : branch(txn, before)) {
-            var answer = ResponseOp.newBuilder();
+            var responseOp = ResponseOp.newBuilder();
             if (op.hasRequestRange())
-                answer.setResponseRange(range(op.getRequestRange()).setHeader(inside()));
+                responseOp.setResponseRange(range(op.getRequestRange()).setHeader(inside()));
             if (op.hasRequestPut()) {
                 checkKept(op.getRequestPut(), now);
-                answer.setResponsePut(execute(op.getRequestPut()).setHeader(inside()));
+                responseOp.setResponsePut(execute(op.getRequestPut()).setHeader(inside()));
             }
             if (op.hasRequestDeleteRange()) {
-                answer.setResponseDeleteRange(
+                responseOp.setResponseDeleteRange(
                         execute(op.getRequestDeleteRange()).setHeader(inside()));
             }
             if (op.hasRequestTxn()) {
-                answer.setResponseTxn(
+                responseOp.setResponseTxn(
                         execute(op.getRequestTxn(), before).setHeader(ResponseHeader.getDefaultInstance()));
             }
-            response.addResponses(answer);
+            response.addResponses(responseOp);
         }
         return response;
     }
@@ -227,7 +227,7 @@ final class ReferenceStore {
 
     private PutResponse.Builder execute(PutRequest put) {
         var old = now.get(put.getKey());
-        var pair = KeyValue.newBuilder()
+        var kv = KeyValue.newBuilder()
                 .setKey(put.getKey())
                 .setCreateRevision(old == null ? revision + 1 : old.getCreateRevision())
                 .setModRevision(revision + 1)
@@ -235,23 +235,23 @@ final class ReferenceStore {
                 .setValue(put.getIgnoreValue() && old != null ? old.getValue() : put.getValue())
                 .setLease(put.getIgnoreLease() && old != null ? old.getLease() : put.getLease())
                 .build();
-        now.put(put.getKey(), pair);
-        events.add(Event.newBuilder().setKv(pair).build());
+        now.put(put.getKey(), kv);
+        events.add(Event.newBuilder().setKv(kv).build());
         var response = PutResponse.newBuilder();
         return put.getPrevKv() && old != null ? response.setPrevKv(old) : response;
     }
 
     private DeleteRangeResponse.Builder execute(DeleteRangeRequest delete) {
         var response = DeleteRangeResponse.newBuilder();
-        for (var pair : within(now, delete.getKey(), delete.getRangeEnd())) {
-            now.remove(pair.getKey());
-            var gone = KeyValue.newBuilder().setKey(pair.getKey()).setModRevision(revision + 1);
+        for (var kv : within(now, delete.getKey(), delete.getRangeEnd())) {
+            now.remove(kv.getKey());
+            var gone = KeyValue.newBuilder().setKey(kv.getKey()).setModRevision(revision + 1);
             events.add(Event.newBuilder()
                     .setType(Event.EventType.DELETE)
                     .setKv(gone)
                     .build());
             response.setDeleted(response.getDeleted() + 1);
-            if (delete.getPrevKv()) response.addPrevKvs(pair);
+            if (delete.getPrevKv()) response.addPrevKvs(kv);
         }
         return response;
     }
@@ -263,15 +263,15 @@ final class ReferenceStore {
         var all = within(state, request.getKey(), request.getRangeEnd());
         var response = RangeResponse.newBuilder().setCount(all.size());
         if (request.getCountOnly()) return response;
-        var pairs = new ArrayList<KeyValue>();
-        for (var pair : all) {
-            if (request.getMinModRevision() != 0 && pair.getModRevision() < request.getMinModRevision()) continue;
-            if (request.getMaxModRevision() != 0 && pair.getModRevision() > request.getMaxModRevision()) continue;
-            if (request.getMinCreateRevision() != 0 && pair.getCreateRevision() < request.getMinCreateRevision())
+        var keyValues = new ArrayList<KeyValue>();
+        for (var kv : all) {
+            if (request.getMinModRevision() != 0 && kv.getModRevision() < request.getMinModRevision()) continue;
+            if (request.getMaxModRevision() != 0 && kv.getModRevision() > request.getMaxModRevision()) continue;
+            if (request.getMinCreateRevision() != 0 && kv.getCreateRevision() < request.getMinCreateRevision())
                 continue;
-            if (request.getMaxCreateRevision() != 0 && pair.getCreateRevision() > request.getMaxCreateRevision())
+            if (request.getMaxCreateRevision() != 0 && kv.getCreateRevision() > request.getMaxCreateRevision())
                 continue;
-            pairs.add(pair);
+            keyValues.add(kv);
         }
         var unsigned = ByteString.unsignedLexicographicalComparator();
         Comparator<KeyValue> order =
@@ -282,15 +282,15 @@ final class ReferenceStore {
                     case 4 -> Comparator.comparing(KeyValue::getValue, unsigned);
                     default -> Comparator.comparing(KeyValue::getKey, unsigned);
                 };
-        pairs.sort(request.getSortOrder() == SortOrder.DESCEND ? Collections.reverseOrder(order) : order);
-        for (var pair : pairs) {
+        keyValues.sort(request.getSortOrder() == SortOrder.DESCEND ? Collections.reverseOrder(order) : order);
+        for (var kv : keyValues) {
             if (request.getLimit() > 0 && response.getKvsCount() == request.getLimit()) {
                 return response.setMore(true);
             }
-            if (!request.getKeysOnly()) response.addKvs(pair);
+            if (!request.getKeysOnly()) response.addKvs(kv);
             else if (request.getSortTargetValue() == 4)
-                response.addKvs(pair.toBuilder().clearValue());
-            else response.addKvs(pair.toBuilder().clearValue().clearLease());
+                response.addKvs(kv.toBuilder().clearValue());
+            else response.addKvs(kv.toBuilder().clearValue().clearLease());
         }
         return response;
     }
@@ -298,37 +298,36 @@ final class ReferenceStore {
     private static List<KeyValue> within(NavigableMap<ByteString, KeyValue> state, ByteString key, ByteString end) {
         var order = ByteString.unsignedLexicographicalComparator();
         var found = new ArrayList<KeyValue>();
-        for (var pair : state.values()) {
+        for (var kv : state.values()) {
             boolean in = end.isEmpty()
-                    ? pair.getKey().equals(key)
-                    : order.compare(pair.getKey(), key) >= 0
-                            && (end.equals(TestRequests.OPEN) || order.compare(pair.getKey(), end) < 0);
-            if (in) found.add(pair);
+                    ? kv.getKey().equals(key)
+                    : order.compare(kv.getKey(), key) >= 0
+                            && (end.equals(TestRequests.OPEN_END) || order.compare(kv.getKey(), end) < 0);
+            if (in) found.add(kv);
         }
         return found;
     }
 
     private static boolean holds(TxnRequest txn, NavigableMap<ByteString, KeyValue> before) {
         for (var compare : txn.getCompareList()) {
-            var pairs = within(before, compare.getKey(), compare.getRangeEnd());
-            if (pairs.isEmpty() && compare.getTarget() == Compare.CompareTarget.VALUE) return false;
-            if (pairs.isEmpty()) pairs = List.of(KeyValue.getDefaultInstance());
-            for (var pair : pairs) {
-                if (!holds(compare, pair)) return false;
+            var keyValues = within(before, compare.getKey(), compare.getRangeEnd());
+            if (keyValues.isEmpty() && compare.getTarget() == Compare.CompareTarget.VALUE) return false;
+            if (keyValues.isEmpty()) keyValues = List.of(KeyValue.getDefaultInstance());
+            for (var kv : keyValues) {
+                if (!holds(compare, kv)) return false;
             }
         }
         return true;
     }
 
-    private static boolean holds(Compare compare, KeyValue pair) {
+    private static boolean holds(Compare compare, KeyValue kv) {
         int sign =
                 switch (compare.getTargetValue()) {
-                    case 0 -> Long.signum(pair.getVersion() - compare.getVersion());
-                    case 1 -> Long.signum(pair.getCreateRevision() - compare.getCreateRevision());
-                    case 2 -> Long.signum(pair.getModRevision() - compare.getModRevision());
-                    case 3 ->
-                        ByteString.unsignedLexicographicalComparator().compare(pair.getValue(), compare.getValue());
-                    default -> Long.signum(pair.getLease() - compare.getLease());
+                    case 0 -> Long.signum(kv.getVersion() - compare.getVersion());
+                    case 1 -> Long.signum(kv.getCreateRevision() - compare.getCreateRevision());
+                    case 2 -> Long.signum(kv.getModRevision() - compare.getModRevision());
+                    case 3 -> ByteString.unsignedLexicographicalComparator().compare(kv.getValue(), compare.getValue());
+                    default -> Long.signum(kv.getLease() - compare.getLease());
                 };
         return switch (compare.getResultValue()) {
             case 0 -> sign == 0;
@@ -340,13 +339,13 @@ final class ReferenceStore {
 
     private void check(RangeRequest request, long newest, boolean inTxn) {
         long at = request.getRevision();
-        if (at > newest) throw new Refused(EtcdError.FUTURE_REVISION);
-        if ((at > 0 || (inTxn && at < 0)) && at < compacted) throw new Refused(EtcdError.COMPACTED);
+        if (at > newest) throw new RejectedException(EtcdError.FUTURE_REVISION);
+        if ((at > 0 || (inTxn && at < 0)) && at < compacted) throw new RejectedException(EtcdError.COMPACTED);
     }
 
     private static void checkKept(PutRequest put, Map<ByteString, KeyValue> state) {
         if ((put.getIgnoreValue() || put.getIgnoreLease()) && !state.containsKey(put.getKey())) {
-            throw new Refused(EtcdError.KEY_NOT_FOUND);
+            throw new RejectedException(EtcdError.KEY_NOT_FOUND);
         }
     }
 
@@ -355,7 +354,7 @@ final class ReferenceStore {
     }
 
     private void checkKnown(long id) {
-        if (!leases.containsKey(id)) throw new Refused(EtcdError.LEASE_NOT_FOUND);
+        if (!leases.containsKey(id)) throw new RejectedException(EtcdError.LEASE_NOT_FOUND);
     }
 
     private void commit() {

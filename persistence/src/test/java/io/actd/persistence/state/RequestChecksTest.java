@@ -26,7 +26,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void empty_key_is_refused() { // spec K-4, P-1
+    void emptyKey_isRejected() { // spec K-4, P-1
         assertEquals(EtcdError.KEY_NOT_PROVIDED, RequestChecks.check(get("").build()));
         assertEquals(
                 EtcdError.KEY_NOT_PROVIDED, RequestChecks.check(put("", "v").build()));
@@ -35,7 +35,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void undefined_sort_numbers_are_refused() { // spec RG-14
+    void undefinedSortOption_isRejected() { // spec RG-14
         assertEquals(
                 EtcdError.INVALID_SORT_OPTION,
                 RequestChecks.check(get("k").setSortOrderValue(3).build()));
@@ -45,7 +45,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void ignored_parts_must_not_be_given() { // spec P-5, P-6
+    void ignoredFieldIsSet_isRejected() { // spec P-5, P-6
         assertEquals(
                 EtcdError.VALUE_PROVIDED,
                 RequestChecks.check(put("k", "v").setIgnoreValue(true).build()));
@@ -58,7 +58,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void undefined_alarm_action_is_refused() { // spec MT-4, §21 3
+    void undefinedAlarmAction_isRejected() { // spec MT-4, §21 3
         assertEquals(
                 EtcdError.INVALID_ALARM_ACTION,
                 RequestChecks.check(AlarmRequest.newBuilder().setActionValue(9).build()));
@@ -66,7 +66,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void txn_checks_come_in_order() { // spec TX-1
+    void txnChecks_runInEtcdsOrder() { // spec TX-1
         var broken = TxnRequest.newBuilder()
                 .addCompare(absent(""))
                 .addSuccess(op(put("a", "v").setIgnoreValue(true)))
@@ -84,7 +84,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void limit_counts_the_longest_list_and_shrinks_inside() { // spec TX-2
+    void opLimit_countsTheLongestListAndShrinksWithNesting() { // spec TX-2
         var two = txn(op(get("a")), op(get("b")));
         assertNull(RequestChecks.check(two.build(), 2));
         assertEquals(EtcdError.TOO_MANY_OPS, RequestChecks.check(two.build(), 1));
@@ -96,7 +96,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void nesting_is_bounded_by_the_limit() { // spec TX-2
+    void nesting_isBoundedByTheOpLimit() { // spec TX-2
         var deep = txn(op(get("a")));
         for (int i = 0; i < 127; i++) deep = txn(op(deep));
         assertNull(check(deep));
@@ -104,12 +104,12 @@ class RequestChecksTest {
     }
 
     @Test
-    void op_without_member_is_key_not_found() { // spec TX-3
+    void emptyOp_isKeyNotFound() { // spec TX-3
         assertEquals(EtcdError.KEY_NOT_FOUND, check(txn(RequestOp.getDefaultInstance())));
     }
 
     @Test
-    void two_puts_of_a_key_are_refused() { // spec TX-4 a
+    void twoPutsOfAKey_areRejected() { // spec TX-4 a
         assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("a", "1")), op(put("a", "2")))));
         assertEquals(
                 EtcdError.DUPLICATE_KEY,
@@ -118,19 +118,19 @@ class RequestChecksTest {
     }
 
     @Test
-    void put_of_a_deleted_key_is_refused_in_any_order() { // spec TX-4 b
+    void putOfADeletedKey_isRejectedInAnyOrder() { // spec TX-4 b
         assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(delete("a", "c")))));
         assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(delete("b")), op(put("b", "1")))));
         assertNull(check(txn(op(delete("a", "b")), op(put("b", "1")))), "the end is exclusive");
     }
 
     @Test
-    void deletes_may_overlap() { // spec TX-4 c
+    void overlappingDeletes_areAccepted() { // spec TX-4 c
         assertNull(check(txn(op(delete("a", "c")), op(delete("b", "d")), op(delete("b")))));
     }
 
     @Test
-    void branches_of_a_nested_txn_exclude_each_other() { // spec TX-4 d
+    void branchesOfANestedTxn_mayPutTheSameKey() { // spec TX-4 d
         var either = txn(op(put("a", "1"))).addFailure(op(put("a", "2")));
         assertNull(check(txn(op(either))));
         assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(either), op(put("a", "3")))));
@@ -140,7 +140,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void nested_deletes_count_for_own_puts_and_later_nested_ones() { // spec TX-4 e
+    void nestedDelete_conflictsWithOuterAndLaterNestedPuts() { // spec TX-4 e
         var deleting = TxnRequest.newBuilder().addFailure(op(delete("a", "c")));
         var putting = txn(op(put("b", "1")));
         assertEquals(EtcdError.DUPLICATE_KEY, check(txn(op(put("b", "1")), op(deleting))));
@@ -148,13 +148,13 @@ class RequestChecksTest {
     }
 
     @Test
-    void what_etcd_overlooks_is_let_through() { // spec TX-5
+    void overlapThatEtcdMisses_isAccepted() { // spec TX-5
         assertNull(check(txn(op(txn(op(put("b", "1")))), op(txn(op(delete("a", "c")))))));
-        assertNull(check(txn(op(put("b", "1")), op(delete("a").setRangeEnd(TestRequests.OPEN)))));
+        assertNull(check(txn(op(put("b", "1")), op(delete("a").setRangeEnd(TestRequests.OPEN_END)))));
     }
 
     @Test
-    void read_only_is_plain_ranges_in_both_branches() { // spec TX-17
+    void readOnly_requiresOnlyRangesInBothBranches() { // spec TX-17
         assertTrue(RequestChecks.isReadOnly(
                 txn(op(get("a"))).addFailure(op(get("b"))).build()));
         assertTrue(RequestChecks.isReadOnly(TxnRequest.getDefaultInstance()));
@@ -164,7 +164,7 @@ class RequestChecksTest {
     }
 
     @Test
-    void serializable_needs_at_least_one_range() { // spec TX-18
+    void serializable_requiresAtLeastOneRange() { // spec TX-18
         var range = get("a").setSerializable(true);
         assertTrue(RequestChecks.isSerializable(txn(op(range)).build()));
         assertFalse(RequestChecks.isSerializable(txn(op(range), op(get("b"))).build()));

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResponseReaderTest {
     private static final String LARGE = "v".repeat(200_000);
 
-    private static Outcome inParts(Supplier<ResponseReader> open, long partBytes) {
+    private static Outcome inChunks(Supplier<ResponseReader> open, long chunkBytes) {
         try {
-            return Outcome.success(StateMachineFixture.inParts(open.get(), partBytes));
+            return Outcome.success(StateMachineFixture.inChunks(open.get(), chunkBytes));
         } catch (RequestException e) {
             return Outcome.failure(e.error());
         }
@@ -40,7 +40,7 @@ class ResponseReaderTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void anyRange_partsEqualTheWholeResponse(long seed) {
+    void anyRange_chunksEqualTheWholeResponse(long seed) {
         var commands = new RandomCommands(seed);
         var memory = MemoryBudgets.unlimited();
         try (var machine = new StateMachineFixture()) {
@@ -52,9 +52,9 @@ class ResponseReaderTest {
                 var request = commands.range(state.store().revision());
                 assertEquals(
                         state.range(request),
-                        inParts(() -> state.openRange(request, memory), 1 + commands.below(60)),
+                        inChunks(() -> state.openRange(request, memory), 1 + commands.below(60)),
                         request::toString);
-                assertEquals(0, memory.heldBytes());
+                assertEquals(0, memory.usedBytes());
             }
         }
     }
@@ -70,10 +70,10 @@ class ResponseReaderTest {
             var tight = MemoryBudgets.ofHeap(5_000_000).of(MemoryBudgets.Budget.REPLIES);
             assertEquals(
                     Outcome.failure(EtcdError.TOO_MANY_REQUESTS),
-                    inParts(() -> state.openRange(byValue.build(), tight), 100));
+                    inChunks(() -> state.openRange(byValue.build(), tight), 100));
             var some = byValue.setLimit(10).setKeysOnly(true).build();
-            assertEquals(state.range(some), inParts(() -> state.openRange(some, tight), 100));
-            assertEquals(0, tight.heldBytes());
+            assertEquals(state.range(some), inChunks(() -> state.openRange(some, tight), 100));
+            assertEquals(0, tight.usedBytes());
         }
     }
 
@@ -128,7 +128,7 @@ class ResponseReaderTest {
 
     /** The transaction of a lock counts the whole queue. */
     @Test
-    void oneLargeKeyAndACount_isSmall_butTheirRangeIsNot() {
+    void oneLargeKeyAndACount_isSmallUnlikeTheFullRange() {
         try (var machine = new StateMachineFixture()) {
             for (int i = 0; i < 3; i++) machine.put("k" + i, LARGE.repeat(5));
             var txn = TxnRequest.newBuilder().addSuccess(op(get("k0")));

@@ -53,10 +53,10 @@ final class StateMachineFixture implements AutoCloseable {
 
     private final Environment environment =
             new Environment(Clock.system(), noDisk(), new SplittableRandom(1), new Failpoints());
-    private final MemoryBackend engine = new MemoryBackend();
+    private final MemoryBackend backend = new MemoryBackend();
     private final StateMachine.Options options;
     private final List<Entry> log = new ArrayList<>();
-    private final List<ApplyResult> answers = new ArrayList<>();
+    private final List<ApplyResult> results = new ArrayList<>();
     private StateMachine state;
 
     StateMachineFixture() {
@@ -77,15 +77,15 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     private StateMachine open() {
-        return StateMachine.open(new BufferedBackend(engine, environment.failpoints()), environment, options, HEADERS);
+        return StateMachine.open(new BufferedBackend(backend, environment.failpoints()), environment, options, HEADERS);
     }
 
     StateMachine state() {
         return state;
     }
 
-    List<ApplyResult> answers() {
-        return answers;
+    List<ApplyResult> results() {
+        return results;
     }
 
     /** Appends an entry to the log and applies it. */
@@ -93,7 +93,7 @@ final class StateMachineFixture implements AutoCloseable {
         var entry = new Entry(1, log.size() + 1, type, payload);
         log.add(entry);
         var applied = withKeyValues(state.apply(entry));
-        answers.add(applied);
+        results.add(applied);
         return applied;
     }
 
@@ -107,7 +107,7 @@ final class StateMachineFixture implements AutoCloseable {
         if (applied.deferred() == null) return applied;
         var outcome = applied.outcome() == null
                 ? null
-                : Outcome.success(inParts(applied.deferred().open(MemoryBudgets.unlimited()), 20));
+                : Outcome.success(inChunks(applied.deferred().open(MemoryBudgets.unlimited()), 20));
         return new ApplyResult(
                 applied.requestId(),
                 outcome,
@@ -120,18 +120,18 @@ final class StateMachineFixture implements AutoCloseable {
     }
 
     /** Reads and closes. The parts must be the canonical encoding of the response, and as long as announced. */
-    static Message inParts(ResponseReader reader, long partBytes) {
+    static Message inChunks(ResponseReader reader, long chunkBytes) {
         try (reader) {
             long sizeBytes = reader.prepare();
-            var parts = ByteString.EMPTY;
-            for (var part = reader.next(partBytes); part != null; part = reader.next(partBytes)) {
-                parts = parts.concat(ByteString.copyFrom(part));
+            var chunks = ByteString.EMPTY;
+            for (var chunk = reader.next(chunkBytes); chunk != null; chunk = reader.next(chunkBytes)) {
+                chunks = chunks.concat(ByteString.copyFrom(chunk));
             }
-            var in = parts.newCodedInput();
+            var in = chunks.newCodedInput();
             in.setRecursionLimit(1000);
             var response = reader.skeleton().getParserForType().parseFrom(in);
-            assertEquals(sizeBytes, parts.size());
-            assertEquals(response.toByteString(), parts);
+            assertEquals(sizeBytes, chunks.size());
+            assertEquals(response.toByteString(), chunks);
             return response;
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
@@ -208,11 +208,11 @@ final class StateMachineFixture implements AutoCloseable {
                 type, assertInstanceOf(Outcome.Success.class, outcome).response());
     }
 
-    static EtcdError refusal(ApplyResult applied) {
-        return refusal(outcome(applied));
+    static EtcdError errorOf(ApplyResult applied) {
+        return errorOf(outcome(applied));
     }
 
-    static EtcdError refusal(Outcome outcome) {
+    static EtcdError errorOf(Outcome outcome) {
         return assertInstanceOf(Outcome.Failure.class, outcome).error();
     }
 
@@ -237,7 +237,7 @@ final class StateMachineFixture implements AutoCloseable {
 
     /** Loses what was not flushed, opens again and applies the rest of the log; gives the answers of that. */
     List<ApplyResult> crash() {
-        engine.crash();
+        backend.crash();
         state = open();
         var repeated = new ArrayList<ApplyResult>();
         for (Entry entry : log.subList((int) state.appliedIndex(), log.size())) {
@@ -254,7 +254,7 @@ final class StateMachineFixture implements AutoCloseable {
     /** Closes and opens again. */
     void reopen() {
         state.close();
-        engine.reopen();
+        backend.reopen();
         state = open();
     }
 

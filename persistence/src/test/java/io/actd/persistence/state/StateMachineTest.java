@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.get;
 import static io.actd.persistence.state.TestRequests.op;
 import static io.actd.persistence.state.TestRequests.put;
@@ -47,18 +47,18 @@ class StateMachineTest {
 
     // A member that stops closes its store before the last caller is gone (simulation of three members, seed 159).
     @Test
-    void closed_readsAreRefused() {
+    void closed_readsAreRejected() {
         machine.apply(command().setPut(put("k", "v")));
         machine.state().close();
-        assertEquals(EtcdError.STOPPED, refusal(machine.state().range(get("k").build())));
+        assertEquals(EtcdError.STOPPED, errorOf(machine.state().range(get("k").build())));
         assertEquals(
                 EtcdError.STOPPED,
-                refusal(machine.state().readOnlyTxn(txn(op(get("k"))).build())));
-        assertEquals(EtcdError.STOPPED, refusal(machine.state().hash()));
+                errorOf(machine.state().readOnlyTxn(txn(op(get("k"))).build())));
+        assertEquals(EtcdError.STOPPED, errorOf(machine.state().hash()));
     }
 
     @Test
-    void empty_entry_only_moves_the_index() { // spec FM-15, FM-68
+    void emptyEntry_onlyAdvancesTheIndex() { // spec FM-15, FM-68
         var applied = machine.apply(Entry.Type.NORMAL, Payload.EMPTY);
         assertNull(applied.outcome());
         assertEquals(0, applied.requestId());
@@ -69,13 +69,13 @@ class StateMachineTest {
     }
 
     @Test
-    void entries_come_in_order() {
+    void entryOutOfOrder_violatesAnInvariant() {
         var entry = new Entry(1, 2, Entry.Type.NORMAL, Payload.EMPTY);
         assertThrows(Invariant.ViolationError.class, () -> machine.state().apply(entry));
     }
 
     @Test
-    void request_id_is_of_the_header_else_the_old_field() { // spec FM-38
+    void requestId_comesFromTheHeaderOrTheLegacyField() { // spec FM-38
         assertEquals(100, machine.apply(command().setPut(put("a", "1"))).requestId());
         var old =
                 InternalRaftRequest.newBuilder().setID(5).setPut(put("a", "1")).build();
@@ -88,7 +88,7 @@ class StateMachineTest {
     }
 
     @Test
-    void flush_is_only_for_something_new() { // spec FM-68
+    void nothingNewApplied_noFlushBegins() { // spec FM-68
         assertNull(machine.state().beginFlush());
         machine.put("a", "1");
         machine.flush();
@@ -98,7 +98,7 @@ class StateMachineTest {
     }
 
     @Test
-    void hash_of_the_whole_backend_does_not_depend_on_flushes() { // spec MT-14, FM-77
+    void backendHash_doesNotDependOnFlushes() { // spec MT-14, FM-77
         machine.put("a", "1");
         int buffered = hash();
         machine.flush();
@@ -112,7 +112,7 @@ class StateMachineTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void any_commands_answer_as_the_naive_store_does(long seed) { // spec store.md, leases.md
+    void randomCommands_matchTheReferenceStore(long seed) { // spec store.md, leases.md
         var model = new ReferenceStore();
         var commands = new RandomCommands(seed);
         for (int step = 0; step < 1500; step++) {
@@ -144,17 +144,18 @@ class StateMachineTest {
     }
 
     private void sameLeases(ReferenceStore model) {
-        var book = machine.state().leases();
-        assertEquals(model.leases().size(), book.all().size());
+        var leases = machine.state().leases();
+        assertEquals(model.leases().size(), leases.all().size());
         model.leases().forEach((id, ttl) -> {
-            assertEquals(new LeaseView.LeaseInfo(id, ttl, 0, 0), book.find(id));
-            assertEquals(Set.copyOf(model.keysOf(id)), Set.copyOf(StateMachineFixture.keysOf(book, id)), "lease " + id);
+            assertEquals(new LeaseView.LeaseInfo(id, ttl, 0, 0), leases.find(id));
+            assertEquals(
+                    Set.copyOf(model.keysOf(id)), Set.copyOf(StateMachineFixture.keysOf(leases, id)), "lease " + id);
         });
     }
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void crash_loses_nothing_and_repeats_nothing(long seed) { // faults D1, D3, D8, D21
+    void crash_losesNothingAndAppliesNothingTwice(long seed) { // faults D1, D3, D8, D21
         var commands = new RandomCommands(seed);
         machine.change(
                 ConfChanges.bootstrap(Member.newBuilder().setID(7).setName("n").build()));
@@ -169,13 +170,13 @@ class StateMachineTest {
                 if (commands.below(2) == 0) machine.state().beginFlush(); // cut, but it never reaches the engine
                 var repeated = machine.crash();
                 var at = "seed " + seed + " step " + step;
-                var answers = machine.answers();
-                assertEquals(answers.subList(answers.size() - repeated.size(), answers.size()), repeated, at);
+                var results = machine.results();
+                assertEquals(results.subList(results.size() - repeated.size(), results.size()), repeated, at);
                 assertEquals(revision, machine.state().store().revision(), at);
                 assertEquals(kv, hashKv(), at);
                 assertEquals(all, hash(), at);
                 assertEquals(leases, machine.state().leases().all(), at);
-                assertEquals(answers.size(), machine.state().appliedIndex(), at);
+                assertEquals(results.size(), machine.state().appliedIndex(), at);
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Short words for requests. */
 final class TestRequests {
-    static final ByteString OPEN = ByteString.copyFrom(new byte[] {0});
+    static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 
     private TestRequests() {}
 
@@ -34,7 +34,7 @@ final class TestRequests {
     }
 
     static RangeRequest.Builder everything() {
-        return RangeRequest.newBuilder().setKey(OPEN).setRangeEnd(OPEN);
+        return RangeRequest.newBuilder().setKey(OPEN_END).setRangeEnd(OPEN_END);
     }
 
     static DeleteRangeRequest.Builder delete(String key) {

@@ -1,7 +1,7 @@
 package io.actd.persistence.state;
 
 import static io.actd.persistence.state.StateMachineFixture.command;
-import static io.actd.persistence.state.StateMachineFixture.refusal;
+import static io.actd.persistence.state.StateMachineFixture.errorOf;
 import static io.actd.persistence.state.TestRequests.absent;
 import static io.actd.persistence.state.TestRequests.bytes;
 import static io.actd.persistence.state.TestRequests.compare;
@@ -43,18 +43,18 @@ class TxnTest {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private void unchangedAfterRefusal(EtcdError expected, TxnRequest.Builder txn) {
+    private void assertRejectedWithoutChange(EtcdError expected, TxnRequest.Builder txn) {
         long revision = machine.state().store().revision();
-        var pairs = machine.range(everything()).getKvsList();
+        var keyValues = machine.range(everything()).getKvsList();
         var applied = machine.apply(command().setTxn(txn));
-        assertEquals(expected, refusal(applied));
+        assertEquals(expected, errorOf(applied));
         assertNull(applied.events());
         assertEquals(revision, machine.state().store().revision(), "O-4");
-        assertEquals(pairs, machine.range(everything()).getKvsList());
+        assertEquals(keyValues, machine.range(everything()).getKvsList());
     }
 
     @Test
-    void compares_choose_the_branch() { // spec TX-7, TX-11, TX-19
+    void compares_chooseTheBranch() { // spec TX-7, TX-11, TX-19
         var createOrRead = TxnRequest.newBuilder()
                 .addCompare(absent("a"))
                 .addSuccess(op(put("a", "1")))
@@ -69,12 +69,13 @@ class TxnTest {
     }
 
     @Test
-    void operations_areCounted_asEtcdDoes() { // spec operations.md §8.2
+    void operations_areCountedAsInEtcd() { // spec operations.md §8.2
         machine.apply(command().setPut(put("a", "12")));
         machine.apply(command().setTxn(txn(op(put("b", "1")), op(delete("a")), op(delete("nothing")))));
         machine.txn(TxnRequest.newBuilder().addCompare(absent("a")).addSuccess(op(get("b"))));
         machine.range(everything());
-        unchangedAfterRefusal(EtcdError.LEASE_NOT_FOUND, txn(op(put("c", "1").setLease(77))));
+        assertRejectedWithoutChange(
+                EtcdError.LEASE_NOT_FOUND, txn(op(put("c", "1").setLease(77))));
         var counted = machine.state().store().operations();
         assertEquals(2, counted.puts());
         assertEquals(5, counted.putBytes());
@@ -84,7 +85,7 @@ class TxnTest {
     }
 
     @Test
-    void one_revision_for_all_changes() { // spec TX-12, R-2
+    void allChanges_shareOneRevision() { // spec TX-12, R-2
         var applied = machine.apply(command().setTxn(txn(op(put("a", "1")), op(put("b", "2")))));
         var events = applied.events();
         assertNotNull(events);
@@ -96,7 +97,7 @@ class TxnTest {
     }
 
     @Test
-    void headers_inside_tell_how_far_the_txn_is() { // spec R-8, H-2
+    void innerHeaders_showTheRevisionSoFar() { // spec R-8, H-2
         machine.put("a", "0");
         var response = machine.txn(txn(
                 op(get("a")),
@@ -118,7 +119,7 @@ class TxnTest {
     }
 
     @Test
-    void txn_without_change_has_the_store_revision() { // spec R-3
+    void txnWithoutChange_returnsTheStoreRevision() { // spec R-3
         machine.put("a", "0");
         var applied = machine.apply(command().setTxn(txn(op(delete("zz")), op(get("a")))));
         assertNull(applied.events());
@@ -128,7 +129,7 @@ class TxnTest {
     }
 
     @Test
-    void ranges_see_earlier_ops_unless_they_name_a_revision() { // spec TX-9, TX-10
+    void rangeWithoutRevision_seesEarlierOps() { // spec TX-9, TX-10
         machine.put("a", "0");
         var response = machine.txn(txn(
                 op(put("a", "1")),
@@ -150,7 +151,7 @@ class TxnTest {
     }
 
     @Test
-    void nested_compares_see_the_state_before_the_txn() { // spec TX-6
+    void nestedCompares_seeTheStateBeforeTheTxn() { // spec TX-6
         var nested = TxnRequest.newBuilder()
                 .addCompare(absent("a"))
                 .addSuccess(op(put("b", "created")))
@@ -160,49 +161,50 @@ class TxnTest {
     }
 
     @Test
-    void nested_txns_answer_in_place() { // spec TX-10, TX-11
+    void nestedTxn_respondsInPlace() { // spec TX-10, TX-11
         var inner = TxnRequest.newBuilder()
                 .addCompare(valueIs("a", "never"))
                 .addSuccess(op(get("x")))
                 .addFailure(op(txn(op(put("c", "3")))))
                 .addFailure(op(get("c")));
         var response = machine.txn(txn(op(put("a", "1")), op(inner), op(put("b", "2"))));
-        var answer = response.getResponses(1).getResponseTxn();
-        assertFalse(answer.getSucceeded());
-        assertTrue(answer.getResponses(0).getResponseTxn().getSucceeded());
-        assertEquals(1, answer.getResponses(1).getResponseRange().getCount());
+        var result = response.getResponses(1).getResponseTxn();
+        assertFalse(result.getSucceeded());
+        assertTrue(result.getResponses(0).getResponseTxn().getSucceeded());
+        assertEquals(1, result.getResponses(1).getResponseRange().getCount());
         assertEquals(3, response.getResponsesCount());
         assertEquals(2, machine.range(get("b")).getKvs(0).getModRevision());
     }
 
     @Test
-    void failing_op_fails_the_whole_txn() { // spec TX-8; faults D5
+    void failingOp_failsTheWholeTxn() { // spec TX-8; faults D5
         machine.put("a", "0");
-        unchangedAfterRefusal(EtcdError.FUTURE_REVISION, txn(op(put("b", "1")), op(get("a").setRevision(3))));
-        unchangedAfterRefusal(
+        assertRejectedWithoutChange(EtcdError.FUTURE_REVISION, txn(op(put("b", "1")), op(get("a").setRevision(3))));
+        assertRejectedWithoutChange(
                 EtcdError.LEASE_NOT_FOUND,
                 txn(op(put("b", "1")), op(put("c", "1").setLease(404))));
-        unchangedAfterRefusal(
+        assertRejectedWithoutChange(
                 EtcdError.KEY_NOT_FOUND,
                 txn(op(put("b", "1")), op(txn(op(put("c", "").setIgnoreValue(true))))));
-        unchangedAfterRefusal(EtcdError.KEY_NOT_FOUND, txn(op(put("c", "1").setIgnoreLease(true))));
+        assertRejectedWithoutChange(
+                EtcdError.KEY_NOT_FOUND, txn(op(put("c", "1").setIgnoreLease(true))));
         // As in a put alone, the lease is looked at first (seen with etcd 3.7.1).
-        unchangedAfterRefusal(
+        assertRejectedWithoutChange(
                 EtcdError.LEASE_NOT_FOUND,
                 txn(op(put("c", "").setIgnoreValue(true).setLease(404))));
         // The first operation that can not be done says why (seen with etcd 3.7.1).
-        unchangedAfterRefusal(
+        assertRejectedWithoutChange(
                 EtcdError.FUTURE_REVISION,
                 txn(op(get("a").setRevision(9)), op(put("c", "1").setLease(404))));
         machine.compact(2);
         machine.put("a", "1");
         machine.compact(3);
-        unchangedAfterRefusal(EtcdError.COMPACTED, txn(op(put("b", "1")), op(get("a").setRevision(2))));
+        assertRejectedWithoutChange(EtcdError.COMPACTED, txn(op(put("b", "1")), op(get("a").setRevision(2))));
     }
 
     /** Members remove compacted rows at moments of their own; what a txn finds at a revision must not depend on that. */
     @Test
-    void ranges_at_a_revision_do_not_depend_on_what_is_removed_yet() { // spec TX-9, C-2; faults D6
+    void rangeAtARevision_doesNotDependOnPhysicalCompaction() { // spec TX-9, C-2; faults D6
         try (var slow = new StateMachineFixture()) {
             for (var each : List.of(machine, slow)) {
                 each.put("a", "1");
@@ -213,11 +215,11 @@ class TxnTest {
             machine.removeCompacted();
             for (long revision = 2; revision <= 5; revision++) {
                 var txn = command().setTxn(txn(op(everything().setRevision(revision)), op(put("c", "" + revision))));
-                var answer = machine.apply(txn).outcome();
-                assertEquals(answer, slow.apply(txn).outcome(), "revision " + revision);
-                assertNotNull(answer);
+                var result = machine.apply(txn).outcome();
+                assertEquals(result, slow.apply(txn).outcome(), "revision " + revision);
+                assertNotNull(result);
                 boolean compacted = revision < 3;
-                assertEquals(compacted, answer.equals(Outcome.failure(EtcdError.COMPACTED)), "revision " + revision);
+                assertEquals(compacted, result.equals(Outcome.failure(EtcdError.COMPACTED)), "revision " + revision);
             }
             assertEquals(
                     machine.state().hashKv(HashKVRequest.getDefaultInstance()),
@@ -226,7 +228,7 @@ class TxnTest {
     }
 
     @Test
-    void ops_off_the_path_are_not_checked() { // spec TX-8
+    void opsOfTheOtherBranch_areNotChecked() { // spec TX-8
         machine.txn(TxnRequest.newBuilder()
                 .addSuccess(op(put("a", "1")))
                 .addFailure(op(put("b", "1").setLease(404)))
@@ -235,17 +237,17 @@ class TxnTest {
     }
 
     @Test
-    void negative_revision_is_held_against_the_compacted_one() { // spec TX-9
+    void negativeRevision_isCheckedAgainstTheCompactedRevision() { // spec TX-9
         machine.put("a", "0");
         var atMinusOne = txn(op(get("a").setRevision(-1)), op(put("b", "")));
         assertEquals(
                 1, machine.txn(atMinusOne).getResponses(0).getResponseRange().getCount());
         machine.compact(2);
-        unchangedAfterRefusal(EtcdError.COMPACTED, atMinusOne);
+        assertRejectedWithoutChange(EtcdError.COMPACTED, atMinusOne);
     }
 
     @Test
-    void overlaps_nobody_detects_run_in_list_order() { // spec TX-5
+    void undetectedOverlaps_runInListOrder() { // spec TX-5
         var response = machine.txn(txn(op(txn(op(put("b", "1")))), op(txn(op(delete("a", "c"))))));
         assertEquals(
                 1,
@@ -256,34 +258,34 @@ class TxnTest {
                         .getDeleted());
         assertEquals(0, machine.range(get("b")).getCount());
         machine.put("b", "2");
-        machine.txn(txn(op(put("b", "3")), op(delete("a").setRangeEnd(TestRequests.OPEN))));
+        machine.txn(txn(op(put("b", "3")), op(delete("a").setRangeEnd(TestRequests.OPEN_END))));
         assertEquals(0, machine.range(everything()).getCount());
     }
 
     @Test
-    void delete_then_put_begins_a_new_incarnation() { // spec R-6, TX-5
+    void deleteThenPut_startsANewGeneration() { // spec R-6, TX-5
         machine.put("b", "1");
         machine.put("b", "2");
-        machine.txn(txn(op(delete("a").setRangeEnd(TestRequests.OPEN)), op(put("b", "3"))));
-        var pair = machine.range(get("b")).getKvs(0);
-        assertEquals(4, pair.getCreateRevision());
-        assertEquals(1, pair.getVersion());
+        machine.txn(txn(op(delete("a").setRangeEnd(TestRequests.OPEN_END)), op(put("b", "3"))));
+        var kv = machine.range(get("b")).getKvs(0);
+        assertEquals(4, kv.getCreateRevision());
+        assertEquals(1, kv.getVersion());
     }
 
     @Test
-    void keeping_what_the_same_txn_deletes_is_refused() { // spec TX-5
+    void ignoreFlagOnKeyDeletedByTheSameTxn_isRejected() { // spec TX-5
         machine.put("b", "1");
-        var deleteAll = op(delete("a").setRangeEnd(TestRequests.OPEN));
-        unchangedAfterRefusal(
+        var deleteAll = op(delete("a").setRangeEnd(TestRequests.OPEN_END));
+        assertRejectedWithoutChange(
                 EtcdError.KEY_NOT_FOUND, txn(deleteAll, op(put("b", "").setIgnoreValue(true))));
-        unchangedAfterRefusal(
+        assertRejectedWithoutChange(
                 EtcdError.KEY_NOT_FOUND, txn(deleteAll, op(txn(op(put("b", "2").setIgnoreLease(true))))));
         machine.txn(txn(op(put("b", "").setIgnoreValue(true)), deleteAll));
         assertEquals(0, machine.range(get("b")).getCount());
     }
 
     @Test
-    void leases_follow_the_ops() { // spec P-3, D-4, L-9
+    void ops_attachAndDetachLeases() { // spec P-3, D-4, L-9
         machine.grant(11, 60);
         machine.txn(txn(op(put("a", "1").setLease(11)), op(put("b", "1").setLease(11))));
         assertEquals(2, StateMachineFixture.keysOf(machine.state().leases(), 11).size());
@@ -292,7 +294,7 @@ class TxnTest {
     }
 
     @Test
-    void read_only_txn_reads_at_one_revision() { // spec TX-17
+    void readOnlyTxn_readsAtOneRevision() { // spec TX-17
         machine.put("a", "1");
         machine.put("a", "2");
         var read = TxnRequest.newBuilder()
@@ -313,17 +315,17 @@ class TxnTest {
                 response.getResponses(1).getResponseRange().getKvs(0).getValue());
         assertEquals(
                 EtcdError.FUTURE_REVISION,
-                refusal(machine.state()
+                errorOf(machine.state()
                         .readOnlyTxn(txn(op(get("a").setRevision(4))).build())));
         machine.compact(3);
         assertEquals(
                 EtcdError.COMPACTED,
-                refusal(machine.state()
+                errorOf(machine.state()
                         .readOnlyTxn(txn(op(get("a").setRevision(2))).build())));
     }
 
     @Test
-    void deep_nesting_survives_the_log() { // spec TX-2; protobuf stops at 100 levels by itself
+    void deepNesting_survivesLogReplay() { // spec TX-2; protobuf stops at 100 levels by itself
         var deep = txn(op(put("a", "deep")));
         for (int i = 0; i < 120; i++) deep = txn(op(deep));
         machine.txn(deep);

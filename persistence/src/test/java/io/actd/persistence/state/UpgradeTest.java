@@ -61,7 +61,7 @@ class UpgradeTest {
     }
 
     @Test
-    void members_with_other_flags_apply_alike_once_the_cluster_is_upgraded() { // spec L-2, M-5
+    void upgradedCluster_membersWithDifferentFlagsApplyIdentically() { // spec L-2, M-5
         var one = machine(2, 1, ServerVersion.CURRENT);
         var other = machine(9, 3, ServerVersion.CURRENT);
         alike(one, other, m -> raise(m, ServerVersion.CURRENT.toString()));
@@ -76,7 +76,7 @@ class UpgradeTest {
     }
 
     @Test
-    void until_then_a_member_applies_as_those_before_it() {
+    void clusterNotYetUpgraded_memberAppliesItsLocalLimits() {
         var machine = machine(9, 1, ServerVersion.CURRENT);
         raise(machine, "3.6.0");
         assertFalse(machine.state().members().allows(Feature.LIMITS_IN_LOG));
@@ -92,7 +92,7 @@ class UpgradeTest {
     }
 
     @Test
-    void clients_and_older_servers_see_a_version_of_etcd() { // spec OP-53, MT-17
+    void clientsAndOlderServers_seeAnEtcdVersion() { // spec OP-53, MT-17
         var machine = machine(2, 1, ServerVersion.CURRENT);
         raise(machine, ServerVersion.CURRENT.toString());
         assertEquals("3.7.0", machine.state().members().clusterVersion());
@@ -101,22 +101,22 @@ class UpgradeTest {
     }
 
     @Test
-    void command_of_a_later_version_stops_the_member() { // faults D21
+    void commandOfALaterVersion_stopsTheMember() { // faults D21
         var machine = machine(2, 1, ServerVersion.CURRENT);
         raise(machine, ServerVersion.CURRENT.toString());
         var put = command().setPut(TestRequests.put("a", "1")).setUnknownFields(LATER);
-        var refused = assertThrows(IllegalStateException.class, () -> machine.apply(put));
+        var failure = assertThrows(IllegalStateException.class, () -> machine.apply(put));
         assertEquals(
                 "the log holds a command with the fields [4, 100, 1999], which this server, "
                         + ServerVersion.CURRENT
                         + ", does not know; start this member with a release that speaks 3.7.0, actd "
                         + ServerVersion.CURRENT.release() + " or later",
-                refused.getMessage());
+                failure.getMessage());
         assertEquals(1, machine.state().store().revision(), "not applied by half");
     }
 
     @Test
-    void conf_change_of_a_later_version_stops_the_member() {
+    void confChangeOfALaterVersion_stopsTheMember() {
         var machine = machine(2, 1, ServerVersion.CURRENT);
         // An unknown type would else be taken for the first one.
         var later = ConfChange.newBuilder().setNodeId(5).setUnknownFields(LATER).build();
@@ -126,13 +126,13 @@ class UpgradeTest {
     }
 
     @Test
-    void cluster_that_moves_on_says_which_release_it_needs() { // spec OP-53
+    void newerClusterVersion_errorNamesTheRequiredRelease() { // spec OP-53
         var machine = machine(2, 1, new ServerVersion(3, 7, 2, "0.2.0"));
-        var refused = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+3.actd-0.3.0"));
+        var failure = assertThrows(IllegalStateException.class, () -> raise(machine, "3.7.0+3.actd-0.3.0"));
         assertEquals(
                 "invalid downgrade; server version is lower than determined cluster version: "
                         + "3.7.0+2.actd-0.2.0 < 3.7.0+3.actd-0.3.0; "
                         + "start this member with a release that speaks 3.7.0, actd 0.3.0 or later",
-                refused.getMessage());
+                failure.getMessage());
     }
 }

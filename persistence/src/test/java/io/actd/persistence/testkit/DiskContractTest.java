@@ -39,7 +39,7 @@ class DiskContractTest {
 
     @ParameterizedTest
     @EnumSource
-    void usableSpace_isThereForADirectory(Kind kind) throws IOException {
+    void usableBytes_requiresAnExistingDirectory(Kind kind) throws IOException {
         var disk = kind.make();
         assertThrows(NoSuchFileException.class, () -> disk.usableBytes(temporary.resolve("missing")));
         disk.createDirectories(temporary);
@@ -48,7 +48,7 @@ class DiskContractTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void fileSystemWithoutASize_isEndless() throws IOException {
+    void fileSystemWithoutASize_isUnlimited() throws IOException {
         assertEquals(Long.MAX_VALUE, new SystemDisk().usableBytes(Path.of("/proc")));
     }
 
@@ -102,19 +102,19 @@ class DiskContractTest {
         var disk = kind.make();
         disk.createDirectories(temporary);
         var path = temporary.resolve("file");
-        var holder = disk.open(path);
-        assertTrue(holder.tryLock());
+        var owner = disk.open(path);
+        assertTrue(owner.tryLock());
         try (var other = disk.open(path)) {
             assertFalse(other.tryLock());
         }
-        holder.close();
+        owner.close();
         try (var other = disk.open(path)) {
             assertTrue(other.tryLock());
         }
     }
 
     @Test
-    void systemDisk_keepsOthersOut() throws IOException { // spec FM-5
+    void systemDisk_createsOwnerOnlyFiles() throws IOException { // spec FM-5
         var disk = new SystemDisk();
         disk.createDirectories(temporary.resolve("p/q"));
         disk.open(temporary.resolve("p/q/file")).close();

@@ -14,19 +14,19 @@ import java.util.regex.Pattern;
 /** Arms the failpoints of a member's process that has this module on its class path (docs/design/failpoints.md). */
 public final class FailpointSchedule implements Failpoints.Schedule {
     /** Thrown by a place armed with {@code throw}. */
-    public static final class Reached extends RuntimeException {
+    public static final class FailpointException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        public Reached(String name) {
+        public FailpointException(String name) {
             super("failpoint " + name + " reached");
         }
     }
 
     /** Thrown by a place armed with {@code break}: an error that no actor survives. */
-    public static final class Broken extends Error {
+    public static final class FailpointError extends Error {
         private static final long serialVersionUID = 1L;
 
-        public Broken(String name) {
+        public FailpointError(String name) {
             super("failpoint " + name + " reached");
         }
     }
@@ -56,8 +56,8 @@ public final class FailpointSchedule implements Failpoints.Schedule {
     /**
      * Reads the value of {@code ACTD_FAILPOINTS}: a list such as {@code wal-after-sync=halt(3),wal-before-write=sleep(50)}.
      *
-     * <p>{@code halt} ends the process at once, without any shutdown work; {@code throw} throws {@link Reached}; {@code break}
-     * throws {@link Broken}; {@code sleep(N)} waits N milliseconds each time. {@code halt(N)}, {@code throw(N)} and
+     * <p>{@code halt} ends the process at once, without any shutdown work; {@code throw} throws {@link FailpointException}; {@code break}
+     * throws {@link FailpointError}; {@code sleep(N)} waits N milliseconds each time. {@code halt(N)}, {@code throw(N)} and
      * {@code break(N)} act from the Nth time on. With {@code @FILE} at its end, a term acts and counts only while that file
      * exists.
      *
@@ -70,33 +70,33 @@ public final class FailpointSchedule implements Failpoints.Schedule {
             if (!m.matches()) throw new IllegalArgumentException("not a failpoint: " + term);
             long argument = m.group(3) == null ? 1 : Long.parseLong(m.group(3));
             var action = action(m.group(2), argument);
-            failpoints.arm(m.group(1), m.group(4) == null ? action : whileThereIs(Path.of(m.group(4)), action));
+            failpoints.arm(m.group(1), m.group(4) == null ? action : whileFileExists(Path.of(m.group(4)), action));
         }
         return failpoints;
     }
 
-    private static Action action(String verb, long argument) {
-        return switch (verb) {
-            case "halt" -> fromTime(argument, name -> Runtime.getRuntime().halt(HALT_EXIT_CODE));
+    private static Action action(String command, long argument) {
+        return switch (command) {
+            case "halt" -> fromNthHit(argument, name -> Runtime.getRuntime().halt(HALT_EXIT_CODE));
             case "throw" ->
-                fromTime(argument, name -> {
-                    throw new Reached(name);
+                fromNthHit(argument, name -> {
+                    throw new FailpointException(name);
                 });
             case "break" ->
-                fromTime(argument, name -> {
-                    throw new Broken(name);
+                fromNthHit(argument, name -> {
+                    throw new FailpointError(name);
                 });
             default -> name -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(argument));
         };
     }
 
-    private static Action whileThereIs(Path file, Action action) {
+    private static Action whileFileExists(Path file, Action action) {
         return name -> {
             if (Files.exists(file)) action.hit(name);
         };
     }
 
-    private static Action fromTime(long first, Action action) {
+    private static Action fromNthHit(long first, Action action) {
         var times = new AtomicLong();
         return name -> {
             if (times.incrementAndGet() >= first) action.hit(name);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FailpointsTest {
     @Test
-    void armedPlace_actsUntilDisarmed() {
+    void armedFailpoint_actsUntilDisarmed() {
         var failpoints = new Failpoints();
         var hits = new ArrayList<String>();
         failpoints.hit("wal-after-sync");
@@ -29,30 +29,30 @@ class FailpointsTest {
     }
 
     @Test
-    void spec_armsSeveralPlaces() {
+    void spec_armsSeveralFailpoints() {
         var failpoints = FailpointSchedule.arm(new Failpoints(), "a-b=throw, c=sleep(0),d=throw(3)");
-        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("a-b"));
+        assertThrows(FailpointSchedule.FailpointException.class, () -> failpoints.hit("a-b"));
         failpoints.hit("c");
         failpoints.hit("d");
         failpoints.hit("d");
-        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("d"));
+        assertThrows(FailpointSchedule.FailpointException.class, () -> failpoints.hit("d"));
         FailpointSchedule.arm(new Failpoints(), "").hit("a-b");
     }
 
     @Test
-    void placeWithAFile_actsOnlyWhileThereIsOne(@TempDir Path directory) throws IOException {
+    void failpointWithAFile_actsOnlyWhileItExists(@TempDir Path directory) throws IOException {
         var file = directory.resolve("now");
         var failpoints = FailpointSchedule.arm(new Failpoints(), "a-b=throw@" + file);
         failpoints.hit("a-b");
         Files.createFile(file);
-        assertThrows(FailpointSchedule.Reached.class, () -> failpoints.hit("a-b"));
+        assertThrows(FailpointSchedule.FailpointException.class, () -> failpoints.hit("a-b"));
         Files.delete(file);
         failpoints.hit("a-b");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "a=", "a=stop", "a=halt(", "a=halt(x)", "A=halt", "a=halt@"})
-    void anythingElse_isRefused(String spec) {
+    void malformedSpec_isRejected(String spec) {
         assertThrows(IllegalArgumentException.class, () -> FailpointSchedule.arm(new Failpoints(), spec));
     }
 }

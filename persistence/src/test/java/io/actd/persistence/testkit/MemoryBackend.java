@@ -28,7 +28,7 @@ public final class MemoryBackend implements Backend {
 
     private final Map<Bucket, ConcurrentSkipListMap<byte[], Version>> buckets = new EnumMap<>(Bucket.class);
     // Rows as they were before writes that are not synced yet, newest first.
-    private final Deque<WriteBatch.Row> undo = new ArrayDeque<>();
+    private final Deque<WriteBatch.Mutation> undo = new ArrayDeque<>();
     private long sequence;
     private int openViews;
     private long bytes;
@@ -38,14 +38,14 @@ public final class MemoryBackend implements Backend {
         for (var bucket : Bucket.values()) buckets.put(bucket, new ConcurrentSkipListMap<>(Arrays::compareUnsigned));
     }
 
-    private ConcurrentSkipListMap<byte[], Version> rows(Bucket bucket) {
+    private ConcurrentSkipListMap<byte[], Version> records(Bucket bucket) {
         return Objects.requireNonNull(buckets.get(bucket));
     }
 
     @Override
     public synchronized byte @Nullable [] get(Bucket bucket, byte[] key) {
         checkOpen();
-        var version = rows(bucket).get(key);
+        var version = records(bucket).get(key);
         return version == null ? null : version.value;
     }
 
@@ -75,7 +75,7 @@ public final class MemoryBackend implements Backend {
     }
 
     private Cursor cursor(Bucket bucket, byte[] from, byte @Nullable [] to, long asOf) {
-        return new MapCursor<>(rows(bucket), from, to, v -> valueAt(v, asOf), this::endView);
+        return new MapCursor<>(records(bucket), from, to, v -> valueAt(v, asOf), this::endView);
     }
 
     private static byte @Nullable [] valueAt(@Nullable Version newest, long asOf) {
@@ -99,24 +99,24 @@ public final class MemoryBackend implements Backend {
     public synchronized void write(WriteBatch batch, boolean sync) {
         checkOpen();
         sequence++;
-        for (var row : batch.rows()) {
-            var before = set(row);
-            if (!sync) undo.push(new WriteBatch.Row(row.bucket(), row.key(), before));
+        for (var record : batch.mutations()) {
+            var before = set(record);
+            if (!sync) undo.push(new WriteBatch.Mutation(record.bucket(), record.key(), before));
         }
         if (sync) undo.clear();
     }
 
-    private byte @Nullable [] set(WriteBatch.Row row) {
-        var rows = rows(row.bucket());
-        var before = rows.get(row.key());
-        var value = row.value();
+    private byte @Nullable [] set(WriteBatch.Mutation record) {
+        var records = records(record.bucket());
+        var before = records.get(record.key());
+        var value = record.value();
         if (value == null && openViews == 0) {
-            rows.remove(row.key());
+            records.remove(record.key());
         } else {
-            rows.put(row.key(), new Version(sequence, value, openViews == 0 ? null : before));
+            records.put(record.key(), new Version(sequence, value, openViews == 0 ? null : before));
         }
         var old = before == null ? null : before.value;
-        bytes += size(row.key(), value) - size(row.key(), old);
+        bytes += size(record.key(), value) - size(record.key(), old);
         return old;
     }
 

@@ -50,28 +50,28 @@ final class SimulatedDirectory implements SimulatedNode {
 
     void sync() {
         unsynced.sync();
-        unsynced.settled().forEach(change -> change.applyTo(durableNames));
+        unsynced.takeDurable().forEach(change -> change.applyTo(durableNames));
     }
 
     void syncAtOnce() {
         unsynced.syncAtOnce();
-        unsynced.settled().forEach(change -> change.applyTo(durableNames));
+        unsynced.takeDurable().forEach(change -> change.applyTo(durableNames));
     }
 
     /** Keeps only changes made by now, and frees all locks. */
-    void endProcess() {
-        dropUndone();
+    void onProcessExit() {
+        dropFutureChanges();
         for (var node : names.values()) {
             switch (node) {
-                case SimulatedDirectory directory -> directory.endProcess();
-                case SimulatedFile file -> file.endProcess();
+                case SimulatedDirectory directory -> directory.onProcessExit();
+                case SimulatedFile file -> file.onProcessExit();
             }
         }
     }
 
-    private void dropUndone() {
-        unsynced.settledAtTheEnd().forEach(change -> change.applyTo(durableNames));
-        if (!unsynced.dropUndone()) return;
+    private void dropFutureChanges() {
+        unsynced.takeDurableAtExit().forEach(change -> change.applyTo(durableNames));
+        if (!unsynced.dropFutureChanges()) return;
         names.clear();
         names.putAll(durableNames);
         unsynced.changes().forEach(change -> change.applyTo(names));
@@ -79,7 +79,7 @@ final class SimulatedDirectory implements SimulatedNode {
 
     /** Returns how many files and directories, this one included, have lost something. */
     int crash(RandomGenerator random) {
-        dropUndone();
+        dropFutureChanges();
         var before = Map.copyOf(names);
         var changes = unsynced.changes();
         unsynced.clear();

@@ -27,7 +27,7 @@ public final class SimulatedDisk implements Disk {
     public enum Operation {
         CREATE_DIRECTORY,
         LIST,
-        OPEN,
+        OPEN_END,
         RENAME,
         DELETE,
         SYNC_DIRECTORY,
@@ -85,8 +85,8 @@ public final class SimulatedDisk implements Disk {
     private final SimulatedDirectory root;
     private Fault fault = (operation, path) -> {};
     private long capacityBytes = Long.MAX_VALUE;
-    private long refusedForSpace;
-    private long lastRefusalNanos;
+    private long noSpaceErrors;
+    private long lastNoSpaceNanos;
     private int crashes;
 
     /** A disk that takes no time. */
@@ -120,13 +120,13 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** How many writes were refused for want of space so far. */
-    public synchronized long refusedForSpace() {
-        return refusedForSpace;
+    public synchronized long noSpaceErrors() {
+        return noSpaceErrors;
     }
 
     /** When a write was last refused for want of space. */
-    public synchronized long lastRefusalNanos() {
-        return lastRefusalNanos;
+    public synchronized long lastNoSpaceNanos() {
+        return lastNoSpaceNanos;
     }
 
     /** The size of all files together, as programs see it. */
@@ -147,7 +147,7 @@ public final class SimulatedDisk implements Disk {
     /** The process ended and the machine did not: every open file is dead, locks are gone, all that was written stays. */
     public synchronized void closeAll() {
         crashes++;
-        root.endProcess();
+        root.onProcessExit();
     }
 
     /** Turns one bit of a file over, durably. */
@@ -156,7 +156,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** A bit of a file that is not empty, mostly of bytes that are not zero; null if all files are empty. */
-    public synchronized @Nullable Bit someBit(RandomGenerator random) {
+    public synchronized @Nullable Bit randomBit(RandomGenerator random) {
         Map<Path, SimulatedFile> files = new TreeMap<>();
         root.collectFiles(Path.of("/"), files);
         files.values().removeIf(file -> file.size() == 0);
@@ -209,7 +209,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized DiskFile open(Path file) throws IOException {
-        fault.before(Operation.OPEN, file);
+        fault.before(Operation.OPEN_END, file);
         var parent = parentOf(file);
         var node = parent.names().get(name(file));
         if (node instanceof SimulatedDirectory) throw new IOException(file + ": is a directory");
@@ -222,7 +222,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized DiskFile openReadOnly(Path file) throws IOException {
-        fault.before(Operation.OPEN, file);
+        fault.before(Operation.OPEN_END, file);
         return new Handle(file, fileAt(file), false);
     }
 
@@ -291,8 +291,8 @@ public final class SimulatedDisk implements Disk {
 
     private void checkSpace(long growth) throws IOException {
         if (capacityBytes == Long.MAX_VALUE || growth <= 0 || root.bytes() + growth <= capacityBytes) return;
-        refusedForSpace++;
-        lastRefusalNanos = time.nanos();
+        noSpaceErrors++;
+        lastNoSpaceNanos = time.nanos();
         throw new IOException(FULL);
     }
 
@@ -300,7 +300,7 @@ public final class SimulatedDisk implements Disk {
         private final Path path;
         private final SimulatedFile node;
         private final boolean writable;
-        private final int bornAfter = crashes;
+        private final int crashesAtOpen = crashes;
         private boolean closed;
 
         Handle(Path path, SimulatedFile node, boolean writable) {
@@ -395,7 +395,7 @@ public final class SimulatedDisk implements Disk {
 
         private void checkUsable() throws IOException {
             if (closed) throw new IOException(path + ": file is closed");
-            if (bornAfter != crashes)
+            if (crashesAtOpen != crashes)
                 throw new IOException(path + ": the process or the power ended while it was open");
         }
     }

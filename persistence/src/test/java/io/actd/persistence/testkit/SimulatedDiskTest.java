@@ -35,7 +35,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void copy_hasWhatProgramsSee_durably_andGoesItsOwnWay() throws IOException {
+    void copy_isDurableAndIndependent() throws IOException {
         var file = disk.open(FILE);
         write(file, 0, filled(1000, 1));
         var original = disk;
@@ -96,7 +96,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void endOfTheProcess_losesNothingButOpenFilesAndLocks() throws IOException {
+    void processExit_losesOnlyOpenFilesAndLocks() throws IOException {
         var file = disk.open(FILE);
         assertTrue(file.tryLock());
         write(file, 0, filled(10_000, 1));
@@ -151,7 +151,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void powerLostWhileASyncIsUnderWay_losesSomeOfIt_andAllThatComesAfterIt() throws IOException {
+    void powerLossDuringASync_mayLoseItAndLosesAllLaterChanges() throws IOException {
         var losses = new HashSet<Integer>();
         for (int seed = 0; seed < 50; seed++) {
             var steps = new Steps();
@@ -166,7 +166,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void powerLostWhenASyncIsOver_losesOnlyWhatComesAfterIt() throws IOException {
+    void powerLossAfterASync_losesOnlyLaterChanges() throws IOException {
         var names = new HashSet<String>();
         for (int seed = 0; seed < 50; seed++) {
             var steps = new Steps();
@@ -181,7 +181,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void powerLostWhenAllSyncsAreOver_takesNothingSynced() throws IOException {
+    void powerLossAfterAllSyncs_losesNothingSynced() throws IOException {
         for (int seed = 0; seed < 50; seed++) {
             var steps = new Steps();
             writeAndRename(steps);
@@ -192,7 +192,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void processThatEndsInASync_hasDoneNothingAfterIt_andLostNothingBefore() throws IOException {
+    void processExitDuringASync_keepsEarlierAndDropsLaterChanges() throws IOException {
         var steps = new Steps();
         writeAndRename(steps);
         steps.next(105);
@@ -202,7 +202,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void syncThatWasUnderWayWhenTheProcessEnded_promisesNothing() throws IOException {
+    void syncInterruptedByProcessExit_guaranteesNothing() throws IOException {
         int lost = 0;
         for (int seed = 0; seed < 50; seed++) {
             var steps = new Steps();
@@ -258,15 +258,15 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void fullDisk_refusesToGrow() throws IOException {
+    void fullDisk_rejectsGrowth() throws IOException {
         try (var file = disk.open(FILE)) {
             disk.limitTo(1000);
-            assertEquals(0, disk.refusedForSpace());
+            assertEquals(0, disk.noSpaceErrors());
             write(file, 0, filled(1000, 1));
             write(file, 0, filled(1000, 2));
             assertThrows(IOException.class, () -> write(file, 1000, filled(1, 3)));
             assertThrows(IOException.class, () -> file.preallocate(2000));
-            assertEquals(2, disk.refusedForSpace());
+            assertEquals(2, disk.noSpaceErrors());
         }
     }
 
@@ -284,8 +284,8 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void someBit_isMostlyOfBytesThatAreNotZero() throws IOException {
-        assertNull(disk.someBit(new SplittableRandom(1)));
+    void randomBit_prefersNonZeroBytes() throws IOException {
+        assertNull(disk.randomBit(new SplittableRandom(1)));
         try (var file = disk.open(FILE)) {
             write(file, 0, filled(5000, 0));
             write(file, 1000, filled(1000, 7));
@@ -293,7 +293,7 @@ class SimulatedDiskTest {
         assertEquals(5000, disk.usedBytes());
         int ofZeros = 0;
         for (int seed = 0; seed < 200; seed++) {
-            var bit = disk.someBit(new SplittableRandom(seed));
+            var bit = disk.randomBit(new SplittableRandom(seed));
             assertNotNull(bit);
             int before = disk.byteOf(bit).orElseThrow();
             if (before == 0) ofZeros++;

@@ -39,8 +39,8 @@ final class SimulatedFile implements SimulatedNode {
     private final SimulatedDisk.Time time;
     private final UnsyncedChanges<Change> unsynced;
     private final SimulatedPages durable;
-    private SimulatedPages seen;
-    private @Nullable Object lockHolder;
+    private SimulatedPages visible;
+    private @Nullable Object lockOwner;
 
     SimulatedFile(SimulatedDisk.Time time) {
         this(time, new SimulatedPages());
@@ -50,24 +50,24 @@ final class SimulatedFile implements SimulatedNode {
         this.time = time;
         this.unsynced = new UnsyncedChanges<>(time);
         this.durable = content;
-        this.seen = content.copy();
+        this.visible = content.copy();
     }
 
     @Override
     public SimulatedFile copy() {
-        return new SimulatedFile(time, seen.copy());
+        return new SimulatedFile(time, visible.copy());
     }
 
     long size() {
-        return seen.size();
+        return visible.size();
     }
 
     int read(ByteBuffer into, long position) {
-        return seen.read(into, position);
+        return visible.read(into, position);
     }
 
     byte byteAt(long position) {
-        return seen.byteAt(position);
+        return visible.byteAt(position);
     }
 
     void write(long position, byte[] bytes) {
@@ -80,12 +80,12 @@ final class SimulatedFile implements SimulatedNode {
 
     private void change(Change change) {
         unsynced.add(change);
-        change.applyTo(seen);
+        change.applyTo(visible);
     }
 
     void sync() {
         unsynced.sync();
-        unsynced.settled().forEach(change -> change.applyTo(durable));
+        unsynced.takeDurable().forEach(change -> change.applyTo(durable));
     }
 
     /** The sync failed: the cache now calls the pages clean, so no later sync will write them either. */
@@ -94,29 +94,29 @@ final class SimulatedFile implements SimulatedNode {
     }
 
     void flipBit(long position, int bit) {
-        byte[] turned = {(byte) (seen.byteAt(position) ^ 1 << bit)};
-        seen.put(position, turned, 0, 1);
-        if (position < durable.size()) durable.put(position, turned, 0, 1);
+        byte[] flipped = {(byte) (visible.byteAt(position) ^ 1 << bit)};
+        visible.put(position, flipped, 0, 1);
+        if (position < durable.size()) durable.put(position, flipped, 0, 1);
     }
 
-    boolean lock(Object holder) {
-        if (lockHolder != null && lockHolder != holder) return false;
-        lockHolder = holder;
+    boolean lock(Object owner) {
+        if (lockOwner != null && lockOwner != owner) return false;
+        lockOwner = owner;
         return true;
     }
 
-    void unlock(Object holder) {
-        if (lockHolder == holder) lockHolder = null;
+    void unlock(Object owner) {
+        if (lockOwner == owner) lockOwner = null;
     }
 
     /** Keeps only changes made by now, durable or not, and frees all locks. */
-    void endProcess() {
-        lockHolder = null;
-        unsynced.settledAtTheEnd().forEach(change -> change.applyTo(durable));
-        if (unsynced.dropUndone()) seen = withAllDone();
+    void onProcessExit() {
+        lockOwner = null;
+        unsynced.takeDurableAtExit().forEach(change -> change.applyTo(durable));
+        if (unsynced.dropFutureChanges()) visible = withAllChanges();
     }
 
-    private SimulatedPages withAllDone() {
+    private SimulatedPages withAllChanges() {
         var all = durable.copy();
         unsynced.changes().forEach(change -> change.applyTo(all));
         return all;
@@ -124,8 +124,8 @@ final class SimulatedFile implements SimulatedNode {
 
     /** Keeps what was synced and, of the rest, nothing, everything or a random part. False if nothing is lost by it. */
     boolean crash(RandomGenerator random) {
-        endProcess();
-        var all = withAllDone();
+        onProcessExit();
+        var all = withAllChanges();
         var changes = unsynced.changes();
         unsynced.clear();
         switch (random.nextInt(4)) {
@@ -133,8 +133,8 @@ final class SimulatedFile implements SimulatedNode {
             case 1 -> {}
             default -> replayTorn(changes, random);
         }
-        seen = durable.copy();
-        return !durable.holdsTheSameAs(all);
+        visible = durable.copy();
+        return !durable.contentEquals(all);
     }
 
     /** Each sector, and the size, stops somewhere in the sequence of changes; the page cache promises no more. */
@@ -154,11 +154,11 @@ final class SimulatedFile implements SimulatedNode {
                 }
                 case Change.Resize(long newSize) -> {
                     if (now < sizeStops) durable.resize(newSize);
-                    else durable.zeroBehindTheEnd();
+                    else durable.zeroPastEnd();
                 }
             }
         }
-        durable.zeroBehindTheEnd();
+        durable.zeroPastEnd();
     }
 
     private static int stop(int changes, RandomGenerator random) {

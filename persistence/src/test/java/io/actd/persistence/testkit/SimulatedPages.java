@@ -23,7 +23,7 @@ final class SimulatedPages {
         return copy;
     }
 
-    boolean holdsTheSameAs(SimulatedPages other) {
+    boolean contentEquals(SimulatedPages other) {
         if (size != other.size) return false;
         for (int p = 0; p < Math.max(pages.length, other.pages.length); p++)
             if (!Arrays.equals(orZeros(p), other.orZeros(p))) return false;
@@ -36,15 +36,15 @@ final class SimulatedPages {
 
     int read(ByteBuffer into, long position) {
         if (position >= size) return into.hasRemaining() ? -1 : 0;
-        int wanted = (int) Math.min(into.remaining(), size - position);
+        int requested = (int) Math.min(into.remaining(), size - position);
         int done = 0;
-        while (done < wanted) {
+        while (done < requested) {
             int within = (int) ((position + done) % PAGE_BYTES);
-            int length = Math.min(PAGE_BYTES - within, wanted - done);
+            int length = Math.min(PAGE_BYTES - within, requested - done);
             into.put(orZeros(page(position + done)), within, length);
             done += length;
         }
-        return wanted;
+        return requested;
     }
 
     byte byteAt(long position) {
@@ -63,17 +63,17 @@ final class SimulatedPages {
     }
 
     /** Makes the file at least this long; it never gets shorter. */
-    void growTo(long leastSize) {
-        size = Math.max(size, leastSize);
+    void growTo(long minSize) {
+        size = Math.max(size, minSize);
     }
 
     /** Cuts the file to this size, or fills it up with zeros. */
     void resize(long newSize) {
         size = newSize;
-        zeroBehindTheEnd();
+        zeroPastEnd();
     }
 
-    void zeroBehindTheEnd() {
+    void zeroPastEnd() {
         int first = page(size);
         if (first >= pages.length) return;
         var last = pages[first];

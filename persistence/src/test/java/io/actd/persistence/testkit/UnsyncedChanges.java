@@ -11,12 +11,12 @@ import java.util.List;
  * the end comes first, the rest was not done.
  */
 final class UnsyncedChanges<C> {
-    private record Done<C>(long nanos, C change) {}
+    private record TimedChange<C>(long nanos, C change) {}
 
-    private record Sync(long begunNanos, long overNanos) {}
+    private record Sync(long startNanos, long endNanos) {}
 
     private final SimulatedDisk.Time time;
-    private final List<Done<C>> done = new ArrayList<>();
+    private final List<TimedChange<C>> done = new ArrayList<>();
     private final List<Sync> syncs = new ArrayList<>();
 
     UnsyncedChanges(SimulatedDisk.Time time) {
@@ -24,7 +24,7 @@ final class UnsyncedChanges<C> {
     }
 
     void add(C change) {
-        done.add(new Done<>(time.nanos(), change));
+        done.add(new TimedChange<>(time.nanos(), change));
     }
 
     /** Waits as long as a sync takes; then all so far is durable. */
@@ -41,30 +41,30 @@ final class UnsyncedChanges<C> {
 
     /** A sync failed: no later sync will make its changes durable. */
     void forget() {
-        long synced = syncs.stream().mapToLong(Sync::begunNanos).max().orElse(Long.MIN_VALUE);
+        long synced = syncs.stream().mapToLong(Sync::startNanos).max().orElse(Long.MIN_VALUE);
         done.removeIf(change -> change.nanos > synced);
     }
 
     /** Hands out what has become durable, and nothing can change that any more. */
-    List<C> settled() {
+    List<C> takeDurable() {
         return takeDurableAt(time.stepNanos());
     }
 
     /** Hands out what is durable at the end of the process or the power; no other sync will be over. */
-    List<C> settledAtTheEnd() {
-        var settled = takeDurableAt(time.nanos());
+    List<C> takeDurableAtExit() {
+        var takeDurable = takeDurableAt(time.nanos());
         syncs.clear();
-        return settled;
+        return takeDurable;
     }
 
-    /** After {@link #settledAtTheEnd}: drops what is not done yet. False if there is nothing such. */
-    boolean dropUndone() {
+    /** After {@link #takeDurableAtExit}: drops what is not done yet. False if there is nothing such. */
+    boolean dropFutureChanges() {
         return done.removeIf(change -> change.nanos > time.nanos());
     }
 
     /** The content that is left, in order. */
     List<C> changes() {
-        return done.stream().map(Done::change).toList();
+        return done.stream().map(TimedChange::change).toList();
     }
 
     void clear() {
@@ -73,9 +73,9 @@ final class UnsyncedChanges<C> {
 
     private List<C> takeDurableAt(long nanos) {
         long upTo = Long.MIN_VALUE;
-        for (var sync : syncs) if (sync.overNanos <= nanos) upTo = Math.max(upTo, sync.begunNanos);
+        for (var sync : syncs) if (sync.endNanos <= nanos) upTo = Math.max(upTo, sync.startNanos);
         if (upTo == Long.MIN_VALUE) return List.of();
-        syncs.removeIf(sync -> sync.overNanos <= nanos);
+        syncs.removeIf(sync -> sync.endNanos <= nanos);
         List<C> taken = new ArrayList<>();
         long begun = upTo;
         done.removeIf(change -> change.nanos <= begun && taken.add(change.change));

@@ -14,7 +14,7 @@ class Crc32cTest {
     }
 
     @Test
-    void startFrom_anyValue_continuesAsATableLoopDoes() { // spec FM-2
+    void startFromAnyValue_matchesTheBitwiseAlgorithm() { // spec FM-2
         var random = new SplittableRandom(42);
         for (int i = 0; i < 1000; i++) {
             int start = i == 0 ? 0 : i == 1 ? -1 : random.nextInt();
@@ -25,7 +25,7 @@ class Crc32cTest {
     }
 
     @Test
-    void startFrom_withoutBytes_isTheValue() {
+    void startFromWithoutUpdate_returnsTheStartValue() {
         for (int value : new int[] {0, 1, -1, 0x12345678, 0x80000000}) assertEquals(value, crc(value, new byte[0]));
     }
 

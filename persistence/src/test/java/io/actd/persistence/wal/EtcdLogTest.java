@@ -80,11 +80,11 @@ class EtcdLogTest {
                 WalFixture.texts(again.entries().subList(0, read.entries().size())));
     }
 
-    private interface Story {
+    private interface Scenario {
         void run() throws Exception;
     }
 
-    private void whileEtcdRuns(Story story) throws Exception {
+    private void whileEtcdRuns(Scenario scenario) throws Exception {
         var etcd = new ProcessBuilder(
                         Etcd.program("etcd"),
                         "--name=n1",
@@ -100,7 +100,7 @@ class EtcdLogTest {
                 .start();
         try (var out = etcd.inputReader(StandardCharsets.UTF_8)) {
             awaitReady(out);
-            story.run();
+            scenario.run();
             etcd.toHandle().destroy(); // a clean stop, with its output left open
             while (out.readLine() != null) {}
         } finally {

@@ -5,7 +5,7 @@ import static io.actd.persistence.wal.WalFixture.SMALL;
 import static io.actd.persistence.wal.WalFixture.batch;
 import static io.actd.persistence.wal.WalFixture.entries;
 import static io.actd.persistence.wal.WalFixture.entry;
-import static io.actd.persistence.wal.WalFixture.mark;
+import static io.actd.persistence.wal.WalFixture.snapshot;
 import static io.actd.persistence.wal.WalFixture.texts;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,7 +30,7 @@ class WalCorruptionTest {
     private final Path first = fixture.segment(0, 0);
 
     @Test
-    void fileEndingAnywhere_startsWithEverythingWholeBefore() throws IOException { // spec FM-33, 1 and 2
+    void fileTruncatedAnywhere_recoversAllCompleteRecords() throws IOException { // spec FM-33, 1 and 2
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 12; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, i * 9)));
         }
@@ -61,11 +61,11 @@ class WalCorruptionTest {
             wal.append(batch(new HardState(1, 7, 0), log));
         }
         fixture.overwrite(first, 1024, new byte[512]);
-        var damaged = fixture.content(first);
+        var corrupted = fixture.content(first);
         var recovery = fixture.reopened(SMALL);
         assertEquals(texts(log.subList(0, 1)), texts(recovery.entries()));
         assertEquals(HardState.ZERO, recovery.hardState(), "everything behind is gone too");
-        assertArrayEquals(damaged, fixture.content(Path.of(first + ".broken")));
+        assertArrayEquals(corrupted, fixture.content(Path.of(first + ".broken")));
         assertEquals(SMALL.segmentBytes(), fixture.content(first).length);
         assertEquals(0, endOf(Arrays.copyOfRange(fixture.content(first), 512, 8192)), "zeroed behind");
     }
@@ -77,10 +77,10 @@ class WalCorruptionTest {
         }
         fixture.overwrite(first, 1000, new byte[512]);
         var before = fixture.content(first);
-        var damage = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals(first, damage.path());
-        assertEquals(0x50, damage.offset());
-        assertEquals("checksum mismatch", damage.reason());
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertEquals(first, failure.path());
+        assertEquals(0x50, failure.offset());
+        assertEquals("checksum mismatch", failure.reason());
         assertArrayEquals(before, fixture.content(first), "nothing is changed");
     }
 
@@ -92,7 +92,7 @@ class WalCorruptionTest {
         try (var wal = fixture.create(small)) {
             wal.append(batch(new HardState(1, 7, 0), entry(1, 1, "first"), zeros, conf, entry(1, 4, 43)));
             wal.append(batch(new HardState(1, 7, 3), entries(1, 5, 9, 43)));
-            wal.append(mark(2, 1));
+            wal.append(snapshot(2, 1));
             wal.append(batch(new HardState(2, 7, 4), new Entry(2, 10, Entry.Type.NORMAL, Payload.EMPTY)));
             wal.append(new WalBatch(List.of(), new HardState(2, 7, 5), null, false));
             wal.append(batch(null, new Entry(2, 11, Entry.Type.NORMAL, Payload.of(new byte[600])), entry(2, 12, 3)));
@@ -108,7 +108,7 @@ class WalCorruptionTest {
                     var read = Wal.read(fixture.disk, DIRECTORY);
                     assertEquals(texts(expected.entries()), texts(read.entries()), path + " bit " + bit);
                     assertEquals(expected.hardState(), read.hardState(), path + " bit " + bit);
-                    assertEquals(expected.mark(), read.mark(), path + " bit " + bit);
+                    assertEquals(expected.snapshot(), read.snapshot(), path + " bit " + bit);
                 } catch (CorruptWalException e) {
                     found++;
                 }
@@ -119,21 +119,21 @@ class WalCorruptionTest {
     }
 
     @Test
-    void ownerIsReadFromTheHead_damageBehindItIsForOpening() throws IOException {
+    void readMetadata_ignoresCorruptionAfterTheHeader() throws IOException {
         WalMetadata owner;
         try (var wal = fixture.create(SMALL)) {
             owner = wal.metadata();
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.overwrite(first, 1024, new byte[512]);
-        assertEquals(owner, Wal.owner(fixture.disk, DIRECTORY));
+        assertEquals(owner, Wal.readMetadata(fixture.disk, DIRECTORY));
         assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
         fixture.truncate(first, 0x18);
-        assertThrows(CorruptWalException.class, () -> Wal.owner(fixture.disk, DIRECTORY), "the head is cut off");
+        assertThrows(CorruptWalException.class, () -> Wal.readMetadata(fixture.disk, DIRECTORY), "the head is cut off");
     }
 
     @Test
-    void damageInAnEarlierSegment_isNeverRepaired() throws IOException { // spec FM-33
+    void corruptionInAnEarlierSegment_isNeverRepaired() throws IOException { // spec FM-33
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
@@ -150,8 +150,8 @@ class WalCorruptionTest {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.truncate(first, 0x50);
-        var damage = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals(fixture.wals().get(1), damage.path());
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertEquals(fixture.wals().get(1), failure.path());
     }
 
     @Test
@@ -168,46 +168,46 @@ class WalCorruptionTest {
     }
 
     @Test
-    void missingFirstSegment_withoutMark_isDamage() throws IOException { // spec FM-35
+    void firstSegmentMissingWithoutSnapshot_isCorruption() throws IOException { // spec FM-35
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
         fixture.disk.delete(first);
-        var damage = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertTrue(damage.reason().contains("mark"), damage.reason());
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertTrue(failure.reason().contains("mark"), failure.reason());
     }
 
     @Test
-    void commitBehindTheLastEntry_isDamage() { // spec FM-35, FM-49 D
+    void commitIndexBeyondTheLastEntry_isCorruption() { // spec FM-35, FM-49 D
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 100), entries(1, 1, 57, 3)));
         }
-        var damage = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals("commit index 100 is behind the last entry 57", damage.reason());
+        var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
+        assertEquals("commit index 100 is behind the last entry 57", failure.reason());
     }
 
     @Test
-    void gapBetweenEntries_isDamageUnlessAMarkCoversIt() throws IOException { // spec FM-31, FM-35
+    void gapBetweenEntries_isCorruptionUnlessASnapshotCoversIt() throws IOException { // spec FM-31, FM-35
         raw(writer -> {
-            for (var e : List.of(entry(1, 1, 3), entry(1, 5, 3))) writer.entry(e);
+            for (var e : List.of(entry(1, 1, 3), entry(1, 5, 3))) writer.writeEntry(e);
         });
         assertEquals(
                 "entry 5 follows entry 1",
                 assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
                         .reason());
         raw(writer -> {
-            writer.entry(entry(1, 1, 3));
-            writer.mark(new SnapshotMetadata(4, 1, Membership.EMPTY));
-            writer.entry(entry(1, 5, 3));
-            writer.state(new HardState(1, 7, 4));
+            writer.writeEntry(entry(1, 1, 3));
+            writer.writeSnapshot(new SnapshotMetadata(4, 1, Membership.EMPTY));
+            writer.writeEntry(entry(1, 5, 3));
+            writer.writeHardState(new HardState(1, 7, 4));
         });
         assertEquals(
                 texts(List.of(entry(1, 5, 3))), texts(fixture.reopened(SMALL).entries()));
     }
 
     @Test
-    void otherOwner_isDamage() throws IOException { // spec FM-35
-        raw(writer -> writer.metadata(new WalMetadata(1, 2)));
+    void conflictingMetadata_isCorruption() throws IOException { // spec FM-35
+        raw(writer -> writer.writeMetadata(new WalMetadata(1, 2)));
         assertEquals(
                 "metadata differ from those before",
                 assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
@@ -215,12 +215,12 @@ class WalCorruptionTest {
     }
 
     @Test
-    void markOfAnotherTerm_isDamage() throws IOException { // spec FM-31, FM-35
+    void snapshotWithConflictingTerm_isCorruption() throws IOException { // spec FM-31, FM-35
         raw(writer -> {
-            writer.entry(entry(1, 1, 3));
-            writer.state(new HardState(1, 7, 1));
-            writer.mark(new SnapshotMetadata(1, 1, Membership.EMPTY));
-            writer.mark(new SnapshotMetadata(1, 2, Membership.EMPTY));
+            writer.writeEntry(entry(1, 1, 3));
+            writer.writeHardState(new HardState(1, 7, 1));
+            writer.writeSnapshot(new SnapshotMetadata(1, 1, Membership.EMPTY));
+            writer.writeSnapshot(new SnapshotMetadata(1, 2, Membership.EMPTY));
         });
         assertEquals(
                 "mark at index 1 has another term than before",
@@ -241,7 +241,7 @@ class WalCorruptionTest {
     }
 
     @Test
-    void bytesBehindAZeroWord_areIgnoredAndZeroed() throws IOException { // spec FM-10, FM-32
+    void bytesAfterAZeroWord_areIgnoredAndZeroed() throws IOException { // spec FM-10, FM-32
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 0), entry(1, 1, 30)));
         }
@@ -261,12 +261,12 @@ class WalCorruptionTest {
             int count = batches;
             raw(writer -> {
                 int index = 0;
-                while (writer.positionBytes() % 512 != inSector) writer.entry(entry(1, ++index, 8 + index % 2));
+                while (writer.positionBytes() % 512 != inSector) writer.writeEntry(entry(1, ++index, 8 + index % 2));
                 at[0] = writer.positionBytes();
                 for (int i = 0; i < count; i++) {
-                    writer.entry(entry(1, ++index, 46)); // 64 bytes, without padding
+                    writer.writeEntry(entry(1, ++index, 46)); // 64 bytes, without padding
                     if (i == 0) at[1] = writer.positionBytes();
-                    writer.state(new HardState(1, 7, 1));
+                    writer.writeHardState(new HardState(1, 7, 1));
                 }
             });
             assertEquals(at[0] + 8 + 64, at[1]);
@@ -295,9 +295,9 @@ class WalCorruptionTest {
         fixture.disk.createDirectories(DIRECTORY);
         try (var file = fixture.disk.open(first)) {
             var writer = new SegmentWriter(file, 0, 0);
-            writer.chain();
-            writer.metadata(WalFixture.METADATA);
-            writer.mark(SnapshotMetadata.NONE);
+            writer.writeCrc();
+            writer.writeMetadata(WalFixture.METADATA);
+            writer.writeSnapshot(SnapshotMetadata.NONE);
             records.writeTo(writer);
             writer.flush();
             file.sync();

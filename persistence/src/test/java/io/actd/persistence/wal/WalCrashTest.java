@@ -4,7 +4,7 @@ import static io.actd.persistence.wal.WalFixture.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.persistence.testkit.FailpointSchedule.Reached;
+import io.actd.persistence.testkit.FailpointSchedule.FailpointException;
 import io.actd.raft.Entry;
 import io.actd.raft.HardState;
 import io.actd.raft.Membership;
@@ -29,7 +29,7 @@ class WalCrashTest {
     private static final WalOptions OPTIONS =
             WalOptions.DEFAULTS.withSegmentBytes(4096).withMaxWals(3);
     /** Parts of the names of failpoints that each opening passes once at most. */
-    private static final List<String> ONCE_A_LIFE = List.of("create", "repair", "again");
+    private static final List<String> ONCE_PER_OPEN = List.of("create", "repair", "again");
 
     static List<String> failpoints() {
         return WalFailpoints.ALL;
@@ -40,9 +40,9 @@ class WalCrashTest {
     void crashAtFailpoint_losesNothingAcknowledged(String failpoint) {
         int reached = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            var story = new Story(failpoint, seed);
+            var scenario = new Scenario(failpoint, seed);
             try {
-                reached += story.run();
+                reached += scenario.run();
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("failpoint " + failpoint + ", seed " + seed, e);
             }
@@ -51,7 +51,7 @@ class WalCrashTest {
     }
 
     /** One member with many lives. */
-    private static final class Story {
+    private static final class Scenario {
         private final WalFixture fixture = new WalFixture();
         private final SplittableRandom random;
         private final String failpoint;
@@ -59,24 +59,24 @@ class WalCrashTest {
 
         private List<Entry> log = new ArrayList<>();
         private HardState hardState = HardState.ZERO;
-        private SnapshotMetadata mark = SnapshotMetadata.NONE;
+        private SnapshotMetadata snapshot = SnapshotMetadata.NONE;
         private @Nullable WalBatch pending;
 
-        Story(String failpoint, int seed) {
+        Scenario(String failpoint, int seed) {
             this.failpoint = failpoint;
             this.random = new SplittableRandom(seed * 31L + failpoint.hashCode());
         }
 
         int run() {
-            for (int life = 0; life < 6; life++) {
+            for (int restart = 0; restart < 6; restart++) {
                 int hits = random.nextInt(12);
-                var left = new int[] {ONCE_A_LIFE.stream().anyMatch(failpoint::contains) ? 0 : hits};
+                var left = new int[] {ONCE_PER_OPEN.stream().anyMatch(failpoint::contains) ? 0 : hits};
                 fixture.failpoints.arm(failpoint, name -> {
-                    if (left[0]-- == 0) throw new Reached(name);
+                    if (left[0]-- == 0) throw new FailpointException(name);
                 });
                 try {
-                    live();
-                } catch (Reached e) {
+                    runProcess();
+                } catch (FailpointException e) {
                     crashes++;
                 }
                 fixture.failpoints.disarm(failpoint);
@@ -90,7 +90,7 @@ class WalCrashTest {
         }
 
         @SuppressWarnings("MustBeClosedChecker")
-        private void live() {
+        private void runProcess() {
             Wal wal;
             if (Wal.exists(fixture.disk, WalFixture.DIRECTORY)) {
                 wal = fixture.open(OPTIONS);
@@ -107,20 +107,20 @@ class WalCrashTest {
             }
             pending = nextBatch();
             fixture.failpoints.arm(WalFailpoints.AFTER_WRITE, name -> {
-                throw new Reached(name); // die with a batch in the air, so that there is something to tear
+                throw new FailpointException(name); // die with a batch in the air, so that there is something to tear
             });
             try {
                 wal.append(pending);
-            } catch (Reached expected) {
+            } catch (FailpointException expected) {
                 fixture.failpoints.disarm(WalFailpoints.AFTER_WRITE);
             }
         }
 
         private WalBatch nextBatch() {
-            long last = log.isEmpty() ? mark.index() : log.getLast().index();
+            long last = log.isEmpty() ? snapshot.index() : log.getLast().index();
             long term = Math.max(1, hardState.currentTerm() + (random.nextInt(8) == 0 ? 1 : 0));
-            if (random.nextInt(10) == 0 && hardState.commitIndex() > mark.index()) {
-                long to = random.nextLong(mark.index(), hardState.commitIndex()) + 1;
+            if (random.nextInt(10) == 0 && hardState.commitIndex() > snapshot.index()) {
+                long to = random.nextLong(snapshot.index(), hardState.commitIndex()) + 1;
                 var membership = Membership.of(Set.of(7L), Set.of());
                 return new WalBatch(List.of(), null, new SnapshotMetadata(to, termAt(to), membership), true);
             }
@@ -150,12 +150,12 @@ class WalCrashTest {
         /** The mark of a store received from a leader of a later term: the log has another entry there, or none. */
         private WalBatch received(long term) {
             long index = hardState.commitIndex() + 1 + random.nextInt(8);
-            var mark = new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of()));
-            return new WalBatch(List.of(), new HardState(term, 7, index), mark, true);
+            var snapshot = new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of()));
+            return new WalBatch(List.of(), new HardState(term, 7, index), snapshot, true);
         }
 
         private static boolean isReceived(WalBatch batch) {
-            return batch.mark() != null && batch.hardState() != null;
+            return batch.snapshot() != null && batch.hardState() != null;
         }
 
         /** Mostly small, at times many sectors, rarely more than the writer's buffer. */
@@ -169,7 +169,7 @@ class WalCrashTest {
         private void acknowledge(WalBatch batch) {
             log = isReceived(batch) ? List.of() : with(log, batch.entries());
             if (batch.hardState() != null) hardState = batch.hardState();
-            if (batch.mark() != null) mark = batch.mark();
+            if (batch.snapshot() != null) snapshot = batch.snapshot();
             pending = null;
         }
 
@@ -195,8 +195,9 @@ class WalCrashTest {
         /** Compares with every state the log may be in, and goes on from the one it is in. */
         private void check(WalRecovery found) {
             var attempted = pending == null ? batch(null) : pending;
-            boolean markMoved = !found.mark().equals(mark);
-            assertTrue(!markMoved || found.mark().equals(attempted.mark()), () -> "mark " + found.mark());
+            boolean snapshotMoved = !found.snapshot().equals(snapshot);
+            assertTrue(
+                    !snapshotMoved || found.snapshot().equals(attempted.snapshot()), () -> "mark " + found.snapshot());
             boolean newState = found.hardState().equals(attempted.hardState());
             assertTrue(
                     newState
@@ -204,13 +205,13 @@ class WalCrashTest {
                                     && found.hardState().votedFor() == hardState.votedFor()
                                     && found.hardState().commitIndex() <= hardState.commitIndex()),
                     () -> "hard state " + found.hardState() + ", acknowledged " + hardState);
-            if (isReceived(attempted)) assertTrue(markMoved == newState, "mark and hard state count together");
+            if (isReceived(attempted)) assertTrue(snapshotMoved == newState, "mark and hard state count together");
             for (int count = attempted.entries().size(); count >= 0; count--) {
-                var possible = isReceived(attempted) && markMoved
+                var possible = isReceived(attempted) && snapshotMoved
                         ? List.<Entry>of()
                         : with(log, attempted.entries().subList(0, count));
                 var behind = possible.stream()
-                        .filter(e -> e.index() > found.mark().index())
+                        .filter(e -> e.index() > found.snapshot().index())
                         .toList();
                 if (!same(behind, found.entries())) continue;
                 assertTrue(!newState
@@ -218,7 +219,7 @@ class WalCrashTest {
                         || found.hardState().equals(hardState));
                 log = possible;
                 hardState = found.hardState();
-                mark = found.mark();
+                snapshot = found.snapshot();
                 pending = null;
                 return;
             }

@@ -4,7 +4,7 @@ import static io.actd.persistence.wal.WalFixture.SMALL;
 import static io.actd.persistence.wal.WalFixture.batch;
 import static io.actd.persistence.wal.WalFixture.entries;
 import static io.actd.persistence.wal.WalFixture.entry;
-import static io.actd.persistence.wal.WalFixture.mark;
+import static io.actd.persistence.wal.WalFixture.snapshot;
 import static io.actd.persistence.wal.WalFixture.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +30,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void entries_areReadBackPieceByPiece_overSegments() throws IOException {
+    void boundedReads_returnAllEntriesAcrossSegments() throws IOException {
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 100; i++) wal.append(batch(committed(1, i - 1), entry(1, i, 500)));
             assertTrue(fixture.wals().size() > 5);
@@ -48,7 +48,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void oneEntry_comesHoweverLong() throws IOException {
+    void entryLargerThanTheLimit_isStillReturned() throws IOException {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(committed(1, 0), entries(1, 1, 3, 5000)));
             assertEquals(1, new WalEntryReader(wal).read(2, 3, 10).entries().size());
@@ -70,10 +70,11 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void storeWasInstalled_whatWasBeforeIsVoid() throws IOException {
+    void snapshotInstalled_earlierEntriesAreDiscarded() throws IOException {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(committed(1, 3), entries(1, 1, 5, 3)));
-            wal.append(new WalBatch(List.of(), committed(2, 100), mark(100, 2).mark(), true, 1));
+            wal.append(
+                    new WalBatch(List.of(), committed(2, 100), snapshot(100, 2).snapshot(), true, 1));
             wal.append(batch(null, entries(2, 101, 103, 3)));
             var log = new WalEntryReader(wal);
             assertEquals(List.of(), log.read(4, 50, ALL).entries());
@@ -85,14 +86,14 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void markLetsSegmentsGo_butForThoseThatPeersNeed() throws IOException {
+    void snapshot_releasesSegmentsExceptThosePeersNeed() throws IOException {
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 100; i++) wal.append(batch(committed(1, i), entry(1, i, 500)));
             var log = new WalEntryReader(wal);
-            wal.append(new WalBatch(List.of(), null, mark(90, 1).mark(), true, 50));
+            wal.append(new WalBatch(List.of(), null, snapshot(90, 1).snapshot(), true, 50));
             assertEquals(41, log.read(50, 90, ALL).entries().size());
             assertEquals(List.of(), log.read(20, 90, ALL).entries());
-            wal.append(mark(100, 1));
+            wal.append(snapshot(100, 1));
             assertEquals(List.of(), log.read(50, 90, ALL).entries());
         }
     }
@@ -100,7 +101,7 @@ class WalEntryReaderTest {
     /** Leaders come and go, suffixes are replaced, stores are installed: what is committed is read as it was written last. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void anyHistory_isReadAsTheModelHasIt(int seed) throws IOException {
+    void randomHistory_matchesTheModel(int seed) throws IOException {
         var random = new Random(seed);
         try (var wal = fixture.create(SMALL)) {
             var log = new WalEntryReader(wal);

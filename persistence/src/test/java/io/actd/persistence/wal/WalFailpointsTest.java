@@ -11,8 +11,10 @@ import org.junit.jupiter.api.Test;
 class WalFailpointsTest {
     @Test
     void documentation_listsEachOnce() throws IOException {
-        var rows = Pattern.compile("^\\| `(wal-[a-z-]+)` \\|", Pattern.MULTILINE)
+        var records = Pattern.compile("^\\| `(wal-[a-z-]+)` \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("../docs/design/failpoints.md")));
-        assertEquals(WalFailpoints.ALL, rows.results().map(row -> row.group(1)).toList());
+        assertEquals(
+                WalFailpoints.ALL,
+                records.results().map(record -> record.group(1)).toList());
     }
 }

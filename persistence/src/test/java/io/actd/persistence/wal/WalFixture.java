@@ -110,7 +110,7 @@ final class WalFixture {
         return new WalBatch(entries, state, null, true);
     }
 
-    static WalBatch mark(long index, long term) {
+    static WalBatch snapshot(long index, long term) {
         return new WalBatch(
                 List.of(), null, new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of())), true);
     }

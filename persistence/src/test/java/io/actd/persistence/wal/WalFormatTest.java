@@ -41,9 +41,9 @@ class WalFormatTest {
     void bootstrapLog_isByteForByteThatOfEtcd() throws IOException { // spec FM-36
         long node = WalFixture.METADATA.memberId();
         var first = new Entry(1, 1, Entry.Type.CONF_CHANGE, Payload.of(bytes(CONF_CHANGE)));
-        var mark = new SnapshotMetadata(1, 1, Membership.of(Set.of(node), Set.of()));
+        var snapshot = new SnapshotMetadata(1, 1, Membership.of(Set.of(node), Set.of()));
         try (var wal = fixture.create(WalOptions.DEFAULTS)) {
-            wal.append(new WalBatch(List.of(first), new HardState(1, node, 1), mark, true));
+            wal.append(new WalBatch(List.of(first), new HardState(1, node, 1), snapshot, true));
         }
         var content = fixture.content(fixture.segment(0, 0));
         assertEquals(8_000_000, content.length); // spec FM-8: shorter than that of etcd
@@ -58,7 +58,7 @@ class WalFormatTest {
         disk.createDirectories(WalFixture.DIRECTORY);
         try (var file = disk.open(fixture.segment(0, 0))) {
             var writer = new SegmentWriter(file, 0, 0xd809dbb1);
-            writer.entry(new Entry(2, 5, Entry.Type.NORMAL, Payload.of(payload)));
+            writer.writeEntry(new Entry(2, 5, Entry.Type.NORMAL, Payload.of(payload)));
             writer.flush();
         }
         assertEquals(

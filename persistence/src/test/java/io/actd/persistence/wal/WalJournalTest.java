@@ -4,8 +4,8 @@ import static io.actd.persistence.wal.WalFixture.batch;
 import static io.actd.persistence.wal.WalFixture.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.actd.raft.HardState;
 import io.actd.persistence.testkit.SimulatedDisk.Operation;
+import io.actd.raft.HardState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,15 +61,15 @@ class WalJournalTest {
         });
     }
 
-    private interface Story {
-        void tell(ActorTestKit kit, ActorRef<Command> writer);
+    private interface Scenario {
+        void run(ActorTestKit kit, ActorRef<Command> writer);
     }
 
-    private void inSystem(Story story) {
+    private void inSystem(Scenario scenario) {
         var kit = ActorTestKit.create();
         try (var wal = fixture.open(WalFixture.SMALL)) {
             WalExtension.get(kit.system()).register(wal);
-            story.tell(kit, kit.spawn(Behaviors.setup(context -> new Writer()), "writer"));
+            scenario.run(kit, kit.spawn(Behaviors.setup(context -> new Writer()), "writer"));
         } finally {
             kit.shutdownTestKit();
         }

@@ -6,7 +6,7 @@ import static io.actd.persistence.wal.WalFixture.SMALL;
 import static io.actd.persistence.wal.WalFixture.batch;
 import static io.actd.persistence.wal.WalFixture.entries;
 import static io.actd.persistence.wal.WalFixture.entry;
-import static io.actd.persistence.wal.WalFixture.mark;
+import static io.actd.persistence.wal.WalFixture.snapshot;
 import static io.actd.persistence.wal.WalFixture.texts;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +32,7 @@ class WalTest {
     private final WalFixture fixture = new WalFixture();
 
     @Test
-    void newLog_isEmptyAndKnowsItsOwner() {
+    void newLog_isEmptyAndHasItsMetadata() {
         assertFalse(Wal.exists(fixture.disk, DIRECTORY));
         fixture.create(SMALL).close();
         assertTrue(Wal.exists(fixture.disk, DIRECTORY));
@@ -42,8 +42,8 @@ class WalTest {
     }
 
     @Test
-    void newLog_isThereWithItsBeginning_orNotAtAll() throws IOException { // spec FM-26
-        var beginning = batch(new HardState(1, 0, 2), entry(1, 1, "m1"), entry(1, 2, "m2"));
+    void crashDuringCreate_leavesACompleteLogOrNone() throws IOException { // spec FM-26
+        var initial = batch(new HardState(1, 0, 2), entry(1, 1, "m1"), entry(1, 2, "m2"));
         int made = 0;
         for (int steps = 0; made < 10; steps++) {
             var its = new WalFixture();
@@ -53,8 +53,7 @@ class WalTest {
                 if (left[0]-- == 0) throw new IOException("the process ends here");
             });
             try {
-                Wal.create(its.environment, DIRECTORY, METADATA, SMALL, beginning)
-                        .close();
+                Wal.create(its.environment, DIRECTORY, METADATA, SMALL, initial).close();
                 made++;
             } catch (WalWriteException ended) {
                 assertTrue(steps < 100, "it ends for ever");
@@ -64,12 +63,11 @@ class WalTest {
             else its.disk.closeAll();
             if (Wal.exists(its.disk, DIRECTORY)) {
                 var found = its.reopened(SMALL);
-                assertEquals(texts(beginning.entries()), texts(found.entries()), "after step " + steps);
-                assertEquals(beginning.hardState(), found.hardState());
+                assertEquals(texts(initial.entries()), texts(found.entries()), "after step " + steps);
+                assertEquals(initial.hardState(), found.hardState());
             } else {
                 assertTrue(made == 0, "made durable, and gone");
-                Wal.create(its.environment, DIRECTORY, METADATA, SMALL, beginning)
-                        .close();
+                Wal.create(its.environment, DIRECTORY, METADATA, SMALL, initial).close();
             }
         }
     }
@@ -103,19 +101,19 @@ class WalTest {
 
     // §7: what follows is retained only if the log has the entry the mark speaks of.
     @Test
-    void markOfReceivedStore_voidsALogThatHasAnotherEntryThere() {
+    void receivedSnapshot_discardsAConflictingLog() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(2, 7, 3), entries(2, 1, 9, 3)));
             wal.append(received(6, 3));
             wal.append(batch(new HardState(3, 7, 7), entries(3, 7, 8, 3)));
         }
         var recovery = fixture.reopened(SMALL);
-        assertEquals(6, recovery.mark().index());
+        assertEquals(6, recovery.snapshot().index());
         assertEquals(texts(entries(3, 7, 8, 3)), texts(recovery.entries()));
     }
 
     @Test
-    void markOfReceivedStore_keepsWhatFollowsTheSameEntry() {
+    void receivedSnapshot_keepsEntriesAfterAMatchingEntry() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(2, 7, 3), entries(2, 1, 9, 3)));
             wal.append(received(6, 2));
@@ -124,7 +122,7 @@ class WalTest {
     }
 
     @Test
-    void markOfReceivedStore_bridgesTheGap_evenWithOldEntriesWrittenBehindIt() {
+    void receivedSnapshot_bridgesTheGapDespiteLateOldEntries() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(2, 7, 2), entries(2, 1, 4, 3)));
             wal.append(received(20, 3));
@@ -139,11 +137,11 @@ class WalTest {
 
     private static WalBatch received(long index, long term) {
         return new WalBatch(
-                List.of(), new HardState(term, 7, index), mark(index, term).mark(), true);
+                List.of(), new HardState(term, 7, index), snapshot(index, term).snapshot(), true);
     }
 
     @Test
-    void entries_withAGapBreakAPromise() {
+    void gapInEntries_violatesAnInvariant() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(null, entries(1, 1, 5, 3)));
             assertThrows(Invariant.ViolationError.class, () -> wal.append(batch(null, entry(1, 7, 3))));
@@ -165,7 +163,7 @@ class WalTest {
     }
 
     @Test
-    void fullSegment_isCutAtItsLastRecordAndTheNextGoesOn() throws IOException { // spec FM-25
+    void fullSegment_isTruncatedAndRolledOver() throws IOException { // spec FM-25
         try (var wal = fixture.create(SMALL)) {
             for (int i = 1; i <= 25; i++) wal.append(batch(new HardState(1, 7, i - 1), entry(1, i, 500)));
         }
@@ -193,7 +191,7 @@ class WalTest {
     }
 
     @Test
-    void log_goesOnAfterEachRestart() {
+    void log_continuesAfterEachRestart() {
         fixture.create(SMALL).close();
         for (int i = 1; i <= 40; i++) {
             try (var wal = fixture.open(SMALL)) {
@@ -204,31 +202,31 @@ class WalTest {
     }
 
     @Test
-    void mark_coversEntriesAndReleasesSegments() throws IOException { // spec FM-28, FM-29
+    void snapshot_coversEntriesAndReleasesSegments() throws IOException { // spec FM-28, FM-29
         var options = SMALL.withMaxWals(2);
         try (var wal = fixture.create(options)) {
             for (int i = 1; i <= 100; i++) {
                 wal.append(batch(new HardState(1, 7, i), entry(1, i, 500)));
-                if (i == 60) wal.append(mark(50, 1));
+                if (i == 60) wal.append(snapshot(50, 1));
             }
             assertEquals(fixture.segment(3, 46), fixture.wals().getFirst(), "the one entry 50 is in");
-            wal.append(mark(100, 1));
+            wal.append(snapshot(100, 1));
             assertEquals(2, fixture.wals().size());
         }
         var recovery = fixture.reopened(options);
-        assertEquals(100, recovery.mark().index());
+        assertEquals(100, recovery.snapshot().index());
         assertEquals(List.of(), recovery.entries());
     }
 
     @Test
-    void markBehindTheCommitIndex_doesNotCount() { // spec FM-29, scenario D17
+    void snapshotBeyondTheCommitIndex_isIgnored() { // spec FM-29, scenario D17
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 2), entries(1, 1, 5, 3)));
-            wal.append(mark(2, 1));
-            wal.append(mark(9, 2));
+            wal.append(snapshot(2, 1));
+            wal.append(snapshot(9, 2));
         }
         var recovery = fixture.reopened(SMALL);
-        assertEquals(2, recovery.mark().index());
+        assertEquals(2, recovery.snapshot().index());
         assertEquals(texts(entries(1, 3, 5, 3)), texts(recovery.entries()));
     }
 
@@ -236,12 +234,12 @@ class WalTest {
     void installedSnapshot_bridgesTheGap() {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(1, 7, 3), entries(1, 1, 5, 3)));
-            var installed = mark(100, 2).mark();
+            var installed = snapshot(100, 2).snapshot();
             wal.append(new WalBatch(List.of(), new HardState(2, 7, 100), installed, true));
             wal.append(batch(null, entries(2, 101, 103, 3)));
         }
         var recovery = fixture.reopened(SMALL);
-        assertEquals(100, recovery.mark().index());
+        assertEquals(100, recovery.snapshot().index());
         assertEquals(texts(entries(2, 101, 103, 3)), texts(recovery.entries()));
     }
 
@@ -255,7 +253,7 @@ class WalTest {
     }
 
     @Test
-    void failedSync_endsTheLog() throws IOException {
+    void failedSync_rejectsFurtherAppends() throws IOException {
         var wal = fixture.create(SMALL);
         wal.append(batch(new HardState(1, 7, 0), entry(1, 1, "kept")));
         fixture.disk.onEveryOperation((operation, path) -> {
@@ -301,7 +299,7 @@ class WalTest {
     }
 
     @Test
-    void segmentThatFoundNoRoom_isMadeAgainWhenItIsNeeded() {
+    void failedPreallocation_isRetriedAtRollover() {
         try (var wal = fixture.create(SMALL)) {
             fixture.disk.onEveryOperation((operation, path) -> {
                 if (operation == Operation.PREALLOCATE) throw new IOException("No space left on device");
@@ -315,7 +313,7 @@ class WalTest {
     }
 
     @Test
-    void largeSyncs_getSegmentsWithoutWrittenZeros_smallOnesDoNot() {
+    void onlyLargeSyncs_getSparseSegments() {
         var options = WalOptions.DEFAULTS.withSegmentBytes(2 << 20);
         var zeroed = new ArrayList<Path>();
         var wal = fixture.create(options);
@@ -333,7 +331,7 @@ class WalTest {
     }
 
     @Test
-    void largeSyncs_onADiskWithLittleSpace_stillReserveTheNextSegment() {
+    void largeSyncsWithLowDiskSpace_stillReserveTheNextSegment() {
         fixture.disk.limitTo(100 << 20);
         try (var wal = fixture.create(WalOptions.DEFAULTS.withSegmentBytes(2 << 20))) {
             var operations = new ArrayList<Operation>();
@@ -365,12 +363,12 @@ class WalTest {
         var syncs = new ArrayList<Long>();
         var metrics = new WalMetrics() {
             @Override
-            public void bytesWritten(long count) {
+            public void recordBytesWritten(long count) {
                 bytes.add(count);
             }
 
             @Override
-            public void fsyncNanos(long nanos) {
+            public void recordFsync(long nanos) {
                 syncs.add(nanos);
             }
         };

@@ -25,7 +25,7 @@ final class AdvancingClock implements Clock {
     }
 
     @Override
-    public void after(Duration delay, Runnable task) {
-        machine.after(delay, task);
+    public void schedule(Duration delay, Runnable task) {
+        machine.schedule(delay, task);
     }
 }

@@ -1,8 +1,8 @@
 package io.actd.simulation.check;
 
+import io.actd.persistence.wal.WalBatch;
 import io.actd.raft.EntryId;
 import io.actd.raft.HardState;
-import io.actd.persistence.wal.WalBatch;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class WrittenLog {
 
     /** The mark of the batch if this log lacks the entry at the mark, so that the log restarts there (§7). */
     private @Nullable EntryId newStart(WalBatch batch) {
-        var mark = batch.mark();
+        var mark = batch.snapshot();
         return mark == null || covers(mark.id()) ? null : mark.id();
     }
 

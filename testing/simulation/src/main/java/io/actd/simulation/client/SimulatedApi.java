@@ -55,7 +55,7 @@ final class SimulatedApi {
     }
 
     private static InternalRaftRequest.Builder command(MemberApi member) {
-        return InternalRaftRequest.newBuilder().setHeader(Command.byMember(member.nextRequestId()));
+        return InternalRaftRequest.newBuilder().setHeader(Command.internalHeader(member.nextRequestId()));
     }
 
     /** Executes a request with the permissions of the user in its header. */
@@ -69,7 +69,7 @@ final class SimulatedApi {
                     member,
                     () -> {
                         var who = new AuthInfo(user, state.auth().revision());
-                        var refusal = state.checks(who).read(request.getRange());
+                        var refusal = state.checks(who).checkRead(request.getRange());
                         return refusal == null ? state.range(request.getRange()) : Outcome.failure(refusal);
                     },
                     reply);

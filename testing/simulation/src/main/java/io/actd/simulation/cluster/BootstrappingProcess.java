@@ -115,7 +115,7 @@ final class BootstrappingProcess {
             case Starting starting -> {}
             case Founder other -> founding.heard(round, other);
             case Described described -> {
-                founding.heardOfFounded(described.cluster().history().founders());
+                founding.heardOfFounded(described.cluster().history().initialDisks());
                 if (!founding.isFounded() || !isFounder()) join(described);
             }
         }

@@ -106,9 +106,9 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     private void replaceBy(SimulatedDisk other) {
-        refusedBefore += disk.refusedForSpace();
+        refusedBefore += disk.noSpaceErrors();
         disk = other;
-        refusedBefore -= disk.refusedForSpace();
+        refusedBefore -= disk.noSpaceErrors();
         limits.clear();
         disk.limitTo(Long.MAX_VALUE);
         damage = null;
@@ -180,7 +180,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     /** The number of writes that failed for lack of space so far. */
     public long refusedForSpace() {
-        return refusedBefore + disk.refusedForSpace();
+        return refusedBefore + disk.noSpaceErrors();
     }
 
     /** The number of operations that failed so far, except for lack of space. */
@@ -195,14 +195,14 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     /** The time of the last failed operation. */
     long lastFailureNanos() {
-        return Math.max(lastFailureNanos, disk.lastRefusalNanos());
+        return Math.max(lastFailureNanos, disk.lastNoSpaceNanos());
     }
 
     // ---- bits
 
     /** Flips one bit while no process runs. False if there are no files, or if a bit is flipped already. */
     public boolean flipBit() {
-        var bit = isDamaged() ? null : disk.someBit(random);
+        var bit = isDamaged() ? null : disk.randomBit(random);
         if (bit == null) return false;
         turn(bit);
         damage = bit;

@@ -1,9 +1,9 @@
 package io.actd.simulation.cluster;
 
-import io.actd.persistence.environment.Disk;
 import io.actd.persistence.backend.Backend;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.WriteBatch;
+import io.actd.persistence.environment.Disk;
 import io.actd.persistence.testkit.MemoryBackend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,12 +86,12 @@ final class FileBackend implements Backend {
 
     private static byte[] encode(WriteBatch batch) {
         int bytes = 4;
-        for (var row : batch.rows()) {
+        for (var row : batch.mutations()) {
             var value = row.value();
             bytes += 9 + row.key().length + (value == null ? 0 : value.length);
         }
-        var to = ByteBuffer.allocate(bytes).putInt(batch.rows().size());
-        for (var row : batch.rows()) {
+        var to = ByteBuffer.allocate(bytes).putInt(batch.mutations().size());
+        for (var row : batch.mutations()) {
             to.put((byte) BUCKETS.indexOf(row.bucket()))
                     .putInt(row.key().length)
                     .put(row.key());

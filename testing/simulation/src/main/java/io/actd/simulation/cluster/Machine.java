@@ -455,7 +455,7 @@ public final class Machine {
                 takesAnyDisk,
                 () -> beginsAnew(born),
                 (member, history) -> orEnd(born, () -> {
-                    identity.begin(history, environment, flags.walDir());
+                    identity.withIncarnation(history, environment, flags.walDir());
                     run(born, environment, member);
                 }));
         born.arriving = arriving;
@@ -465,7 +465,8 @@ public final class Machine {
     /** Takes the member's id from its log. If the log can not be read, the member itself will refuse to start. */
     private MemberConfig restarted(Environment environment) {
         try {
-            return joining(flags, Wal.owner(environment.disk(), flags.walDir()).memberId(), List.of());
+            return joining(
+                    flags, Wal.readMetadata(environment.disk(), flags.walDir()).memberId(), List.of());
         } catch (CorruptWalException unreadable) {
             return config;
         }
@@ -525,7 +526,7 @@ public final class Machine {
             }
 
             @Override
-            public void after(Duration delay, Runnable task) {
+            public void schedule(Duration delay, Runnable task) {
                 process.after(delay.toNanos(), "alarm", task);
             }
         };
