@@ -118,8 +118,8 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public CompletionStage<ExitReason> ended() {
-        return member.ended();
+    public CompletionStage<ExitReason> whenExited() {
+        return member.whenExited();
     }
 
     @Override

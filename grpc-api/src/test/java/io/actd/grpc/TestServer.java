@@ -146,7 +146,7 @@ public final class TestServer implements AutoCloseable {
         return new MemberConfig(
                 self,
                 0x48276a8f75b6a87L,
-                MemberConfig.Start.FOUND,
+                MemberConfig.Start.BOOTSTRAP,
                 List.of(self.toBuilder().clearClientURLs().build()),
                 dir,
                 dir.resolve("member").resolve("wal"),

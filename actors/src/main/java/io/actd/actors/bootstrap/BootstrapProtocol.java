@@ -1,6 +1,6 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.actors.bootstrap.JoinMessage.Founder;
+import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
 import io.actd.persistence.identity.Incarnation;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +23,8 @@ public final class BootstrapProtocol {
     private final long self;
     private final long disk;
     private final SortedSet<Long> members;
-    private final Map<Long, Long> seen = new TreeMap<>();
-    private final Set<Long> holders = new TreeSet<>();
+    private final Map<Long, Long> disks = new TreeMap<>();
+    private final Set<Long> confirmedBy = new TreeSet<>();
     private Map<Long, Long> proposal = Map.of();
     private int round;
 
@@ -34,13 +34,13 @@ public final class BootstrapProtocol {
         this.self = self;
         this.disk = disk;
         this.members = new TreeSet<>(members);
-        seen.put(self, disk);
+        disks.put(self, disk);
         propose();
     }
 
     /** The answer to the other founders. */
-    public synchronized Founder answer() {
-        return new Founder(clusterId, self, disk, proposal);
+    public synchronized Bootstrapping response() {
+        return new Bootstrapping(clusterId, self, disk, proposal);
     }
 
     /**
@@ -52,42 +52,42 @@ public final class BootstrapProtocol {
     }
 
     /** Another member answered a question of this round. */
-    public synchronized void heard(int askedInRound, Founder other) {
-        if (isFounded() || askedInRound != round) return;
+    public synchronized void onResponse(int requestRound, Bootstrapping other) {
+        if (isBootstrapped() || requestRound != round) return;
         if (other.clusterId() != clusterId || !members.contains(other.memberId())) return;
-        seen.put(other.memberId(), other.disk());
-        if (!proposal.equals(seen)) propose();
-        else if (proposal.equals(other.proposal())) holders.add(other.memberId());
+        disks.put(other.memberId(), other.disk());
+        if (!proposal.equals(disks)) propose();
+        else if (proposal.equals(other.proposal())) confirmedBy.add(other.memberId());
     }
 
     /** Another member has founded the cluster, durably, with these disks. */
-    public synchronized void heardOfFounded(Map<Long, Long> founders) {
-        if (!proposal.isEmpty() && proposal.equals(founders)) holders.addAll(members);
+    public synchronized void onPeerBootstrapped(Map<Long, Long> initialMembers) {
+        if (!proposal.isEmpty() && proposal.equals(initialMembers)) confirmedBy.addAll(members);
     }
 
     private void propose() {
-        if (!seen.keySet().equals(members)) return;
-        proposal = Map.copyOf(seen);
-        holders.clear();
-        holders.add(self);
+        if (!disks.keySet().equals(members)) return;
+        proposal = Map.copyOf(disks);
+        confirmedBy.clear();
+        confirmedBy.add(self);
         round++;
     }
 
     /** True once all founders hold the same proposal, and from then on. */
-    public synchronized boolean isFounded() {
-        return holders.equals(members);
+    public synchronized boolean isBootstrapped() {
+        return confirmedBy.equals(members);
     }
 
     /** The history of the new cluster. */
-    public synchronized Incarnation history(long nowMillis) {
-        if (!isFounded()) throw new IllegalStateException("not founded yet");
+    public synchronized Incarnation incarnation(long nowMillis) {
+        if (!isBootstrapped()) throw new IllegalStateException("not founded yet");
         return Incarnation.bootstrapped(proposal, nowMillis);
     }
 
     /** The founders that have not answered yet. */
     public synchronized SortedSet<Long> missing() {
         var missing = new TreeSet<>(members);
-        missing.removeAll(seen.keySet());
+        missing.removeAll(disks.keySet());
         return missing;
     }
 }

@@ -15,17 +15,17 @@ import java.util.stream.Collectors;
  * @param disks the known disks by member id; 0 for a member that waits for its first disk
  */
 public record ClusterDescription(
-        long id, String version, List<Member> members, Incarnation history, Map<Long, Long> disks) {
+        long id, String version, List<Member> members, Incarnation incarnation, Map<Long, Long> disks) {
     /** How a disk without a log relates to a member of this cluster. */
-    public enum Standing {
+    public enum DiskStatus {
         /** The member began with this disk, or is to begin with it. */
-        ITS_OWN,
+        REGISTERED,
         /** The member has never had a disk, as far as is known. */
-        ITS_FIRST,
+        FIRST,
         /** The member has never had a disk, and the cluster must be told of this one before the member begins. */
-        AWAITED,
+        AWAITING_REGISTRATION,
         /** The member had another disk, and with that disk made promises that this one does not know. */
-        ANOTHER
+        MISMATCH
     }
 
     public ClusterDescription {
@@ -39,16 +39,16 @@ public record ClusterDescription(
     }
 
     /** The id of its history, which is the cluster id if the describing member does not tell it. */
-    public long historyId() {
-        return history.id() == 0 ? id : history.id();
+    public long incarnationId() {
+        return incarnation.id() == 0 ? id : incarnation.id();
     }
 
     /** Relates a disk to a member. A member with client URLs has served clients, so a new disk is not its first one. */
-    public Standing standing(Member member, long disk) {
+    public DiskStatus diskStatus(Member member, long disk) {
         var known = disks.get(member.getID());
-        if (known != null && known == 0) return Standing.AWAITED;
-        if (known != null) return known == disk ? Standing.ITS_OWN : Standing.ANOTHER;
-        return member.getClientURLsCount() > 0 ? Standing.ANOTHER : Standing.ITS_FIRST;
+        if (known != null && known == 0) return DiskStatus.AWAITING_REGISTRATION;
+        if (known != null) return known == disk ? DiskStatus.REGISTERED : DiskStatus.MISMATCH;
+        return member.getClientURLsCount() > 0 ? DiskStatus.MISMATCH : DiskStatus.FIRST;
     }
 
     /** The text that etcd shows when it refuses a member that does not fit. */

@@ -1,8 +1,8 @@
 package io.actd.actors.bootstrap;
 
 import io.actd.actors.api.MemberChange;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
-import io.actd.actors.bootstrap.JoinMessage.ClusterQuestion;
+import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
@@ -31,27 +31,27 @@ public final class ClusterDirectory {
     private ClusterDirectory() {}
 
     /**
-     * @param founder gives the answer until there is a member
+     * @param bootstrapping gives the answer until there is a member
      * @param opened gives the member to describe, null until its state is loaded
      * @param ready gives the same member, null until it serves clients
      */
-    public static Behavior<ClusterQuestion> create(
-            Supplier<ClusterAnswer> founder,
+    public static Behavior<DescribeRequest> create(
+            Supplier<DescribeResponse> bootstrapping,
             Supplier<@Nullable MemberApi> opened,
             Supplier<@Nullable MemberApi> ready) {
-        return Behaviors.receive((context, question) -> {
+        return Behaviors.receive((context, request) -> {
             var member = opened.get();
-            var answer = member == null
-                    ? founder.get()
-                    : answer(
+            var response = member == null
+                    ? bootstrapping.get()
+                    : response(
                             member,
                             ready.get(),
-                            question.about(),
-                            question.replacement(),
+                            request.subjectId(),
+                            request.replacement(),
                             context.getSystem().uptime());
-            question.replyTo().tell(answer);
-            if (member != null && question.replacement() != 0)
-                giveSeat(member, question.about(), question.replacement());
+            request.replyTo().tell(response);
+            if (member != null && request.replacement() != 0)
+                registerDisk(member, request.subjectId(), request.replacement());
             return Behaviors.same();
         });
     }
@@ -61,40 +61,44 @@ public final class ClusterDirectory {
      *
      * @param opened the member, null until its state is loaded
      * @param ready the same member, null until it serves clients
-     * @param about id of the member the question is about, 0 if unknown
+     * @param subjectId id of the member the question is about, 0 if unknown
      * @param replacement the disk that is to take its place, 0 for none
      * @param uptimeSeconds how long this member has been running
      */
-    public static ClusterAnswer answer(
-            @Nullable MemberApi opened, @Nullable MemberApi ready, long about, long replacement, long uptimeSeconds) {
+    public static DescribeResponse response(
+            @Nullable MemberApi opened,
+            @Nullable MemberApi ready,
+            long subjectId,
+            long replacement,
+            long uptimeSeconds) {
         if (opened == null) return NotReady.INSTANCE;
-        var member = ready == null && needsOthers(opened) ? opened : ready;
+        var member = ready == null && needsPeers(opened) ? opened : ready;
         if (member == null)
             return new Starting(opened.clusterId(), opened.disk().incarnation());
         var table = member.state().members();
         var version = table.version();
-        var history = member.disk().incarnation();
+        var incarnation = member.disk().incarnation();
         var members = table.all();
         var disks = table.disks();
         // While the applier replaces a member, the table may list it without its disk.
         if (members.stream().anyMatch(listed -> table.wasRemoved(listed.getID())))
-            return new Starting(member.clusterId(), history);
+            return new Starting(member.clusterId(), incarnation);
         var cluster = new ClusterDescription(
                 member.clusterId(),
                 version == null ? "" : version.toString(),
                 members,
-                history,
-                disks(history.initialDisks(), disks));
+                incarnation,
+                disks(incarnation.initialDisks(), disks));
         return new Described(
                 cluster,
-                table.wasRemoved(about),
+                table.wasRemoved(subjectId),
                 table.wasRemoved(replacement),
                 member.status().hasLeader(),
                 uptimeSeconds);
     }
 
-    private static Map<Long, Long> disks(Map<Long, Long> founders, Map<Long, Long> later) {
-        var disks = new HashMap<>(founders);
+    private static Map<Long, Long> disks(Map<Long, Long> initialMembers, Map<Long, Long> later) {
+        var disks = new HashMap<>(initialMembers);
         disks.putAll(later);
         return disks;
     }
@@ -104,7 +108,7 @@ public final class ClusterDirectory {
      * disk, or if its disk counts as lost because the member is not connected. The process that wants the place asks again
      * until it has it.
      */
-    public static void giveSeat(MemberApi member, long memberId, long disk) {
+    public static void registerDisk(MemberApi member, long memberId, long disk) {
         if (!member.status().hasLeader()) return; // without a leader the proposal would only wait
         var known = member.state().members().disks().get(memberId);
         if (known != null && known == disk) return; // it has the place, but asked before it knew
@@ -119,25 +123,25 @@ public final class ClusterDirectory {
         boolean known =
                 !member.disk().incarnation().initialDisks().isEmpty() || table.allows(Feature.LOST_DISKS_REPLACED);
         if (old == null || table.find(disk) != null || !known) return;
-        boolean lives = member.memberId() == lost || member.connections().isConnected(lost);
+        boolean alive = member.memberId() == lost || member.connections().isConnected(lost);
         // One replacement at a time: a refused proposal would only fill the log.
-        boolean another =
+        boolean replacementInProgress =
                 table.all().stream().anyMatch(other -> other.getID() != lost && table.isAutoPromote(other.getID()));
-        if (lives || another) return;
-        var heir = Member.newBuilder()
+        if (alive || replacementInProgress) return;
+        var replacement = Member.newBuilder()
                 .setID(disk)
                 .setName(old.getName())
                 .addAllPeerURLs(old.getPeerURLsList())
                 .setIsLearner(true)
                 .build();
-        member.changeMembers(new MemberChange.Replace(lost, heir), outcome -> {});
+        member.changeMembers(new MemberChange.Replace(lost, replacement), outcome -> {});
     }
 
     /**
      * True if this member can not elect a leader alone, and has applied everything it knows to be committed: a conf change not
      * applied yet may be the one that the asking process waits for.
      */
-    private static boolean needsOthers(MemberApi waiting) {
+    private static boolean needsPeers(MemberApi waiting) {
         var voters = waiting.state().membership().voters();
         boolean alone = voters.size() == 1 && voters.contains(waiting.memberId());
         return !voters.isEmpty()

@@ -1,7 +1,7 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
-import io.actd.actors.bootstrap.JoinMessage.ClusterQuestion;
+import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.peer.TcpNetwork;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -23,10 +23,10 @@ public final class ClusterDirectoryClient {
     /**
      * Asks once. Fails if the member cannot be reached or does not respond in time. The result completes on the network's event loop.
      *
-     * @param about id of the member the question is about, 0 if unknown
+     * @param subjectId id of the member the question is about, 0 if unknown
      */
-    public CompletionStage<ClusterAnswer> ask(String url, long about, Duration timeout) {
-        return ask(url, about, 0, timeout, () -> {});
+    public CompletionStage<DescribeResponse> ask(String url, long subjectId, Duration timeout) {
+        return ask(url, subjectId, 0, timeout, () -> {});
     }
 
     /**
@@ -35,21 +35,21 @@ public final class ClusterDirectoryClient {
      * @param replacement disk that is to replace the lost disk of that member; 0: none
      * @param onConnected runs when the socket is open
      */
-    public CompletionStage<ClusterAnswer> ask(
-            String url, long about, long replacement, Duration timeout, Runnable onConnected) {
-        var question = io.actd.protocol.join.ClusterQuestion.newBuilder()
-                .setAbout(about)
+    public CompletionStage<DescribeResponse> ask(
+            String url, long subjectId, long replacement, Duration timeout, Runnable onConnected) {
+        var request = io.actd.protocol.join.ClusterQuestion.newBuilder()
+                .setAbout(subjectId)
                 .setReplacement(replacement)
                 .build();
-        return network.ask(url, question, timeout, onConnected).thenApply(JoinCodec::decode);
+        return network.ask(url, request, timeout, onConnected).thenApply(JoinCodec::decode);
     }
 
     /** The other side, for {@link TcpNetwork#listen}: passes questions to this member's directory. */
     public static Function<io.actd.protocol.join.ClusterQuestion, CompletionStage<io.actd.protocol.join.ClusterAnswer>>
-            responder(ActorRef<ClusterQuestion> directory, ActorSystem<?> system) {
-        return question -> AskPattern.<ClusterQuestion, ClusterAnswer>ask(
+            responder(ActorRef<DescribeRequest> directory, ActorSystem<?> system) {
+        return request -> AskPattern.<DescribeRequest, DescribeResponse>ask(
                         directory,
-                        replyTo -> new ClusterQuestion(question.getAbout(), question.getReplacement(), replyTo),
+                        replyTo -> new DescribeRequest(request.getAbout(), request.getReplacement(), replyTo),
                         DIRECTORY_TIMEOUT,
                         system.scheduler())
                 .thenApply(JoinCodec::encode);

@@ -1,6 +1,6 @@
 package io.actd.actors.bootstrap;
 
-import io.actd.actors.bootstrap.ClusterDescription.Standing;
+import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.api.Member;
@@ -11,14 +11,14 @@ import java.util.Set;
  * Decides whether this member has bootstrapped a cluster that exists already (ADR 8). That happens when all members of {@code
  * --initial-cluster} have lost their disks: they do not know the members that were added later, and can not ask them.
  *
- * @param history this member's history
+ * @param incarnation this member's history
  * @param disk identity of this member's disk
  * @param voters of this member's cluster, as applied
  * @param peerUrls of this member
  * @param age of this member's history, by this member's clock
  */
 public record DuplicateBootstrapDetector(
-        long clusterId, Incarnation history, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
+        long clusterId, Incarnation incarnation, long disk, Set<Long> voters, Set<String> peerUrls, Duration age) {
     /** Peers that ran during the bootstrap make contact within seconds; the rest of this time allows for a partition. */
     static final Duration RECENT = Duration.ofMinutes(10);
 
@@ -34,13 +34,13 @@ public record DuplicateBootstrapDetector(
 
     /** False if the history began with a restore or with {@code --force-new-cluster}, or if it has gained a voter. */
     public boolean isPossible() {
-        return !voters.isEmpty() && history.initialDisks().keySet().containsAll(voters);
+        return !voters.isEmpty() && incarnation.initialDisks().keySet().containsAll(voters);
     }
 
     /** @param response of a peer that is no member of this member's cluster */
     public Evidence evidence(Described response) {
         var other = response.cluster();
-        if (!isPossible() || other.id() != clusterId || other.historyId() == history.id()) return Evidence.NONE;
+        if (!isPossible() || other.id() != clusterId || other.incarnationId() == incarnation.id()) return Evidence.NONE;
         if (other.members().stream().noneMatch(member -> isPredecessor(member, other))) return Evidence.NONE;
         boolean ranDuringBootstrap = age.compareTo(RECENT) < 0 && response.uptimeSeconds() > age.toSeconds();
         return response.hasLeader() || ranDuringBootstrap ? Evidence.LIVE_CLUSTER : Evidence.STALE_PEER;
@@ -49,7 +49,7 @@ public record DuplicateBootstrapDetector(
     /** A newer history that has only added this member's URLs, where it never ran, has no claim to them. */
     private boolean isPredecessor(Member member, ClusterDescription other) {
         return peerUrls.equals(Set.copyOf(member.getPeerURLsList()))
-                && (other.standing(member, disk) == Standing.ANOTHER
-                        || other.history().sinceMillis() < history.sinceMillis());
+                && (other.diskStatus(member, disk) == DiskStatus.MISMATCH
+                        || other.incarnation().sinceMillis() < incarnation.sinceMillis());
     }
 }

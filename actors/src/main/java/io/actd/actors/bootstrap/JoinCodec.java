@@ -1,31 +1,31 @@
 package io.actd.actors.bootstrap;
 
+import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
 import io.actd.actors.bootstrap.JoinMessage.Described;
-import io.actd.actors.bootstrap.JoinMessage.Founder;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.persistence.identity.Incarnation;
 import io.actd.protocol.join.ClusterAnswer;
 
-/** Converts between {@link JoinMessage.ClusterAnswer} and its message in {@code join.proto}. */
+/** Converts between {@link JoinMessage.DescribeResponse} and its message in {@code join.proto}. */
 final class JoinCodec {
     private JoinCodec() {}
 
-    static ClusterAnswer encode(JoinMessage.ClusterAnswer answer) {
-        return switch (answer) {
+    static ClusterAnswer encode(JoinMessage.DescribeResponse response) {
+        return switch (response) {
             case NotReady notReady -> ClusterAnswer.getDefaultInstance();
             case Starting starting ->
                 ClusterAnswer.newBuilder()
                         .setClusterId(starting.clusterId())
-                        .setHistory(history(starting.history()))
+                        .setHistory(incarnation(starting.incarnation()))
                         .build();
-            case Founder founder ->
+            case Bootstrapping bootstrapping ->
                 ClusterAnswer.newBuilder()
                         .setFounder(io.actd.protocol.join.Founder.newBuilder()
-                                .setClusterId(founder.clusterId())
-                                .setMemberId(founder.memberId())
-                                .setDisk(founder.disk())
-                                .putAllProposal(founder.proposal()))
+                                .setClusterId(bootstrapping.clusterId())
+                                .setMemberId(bootstrapping.memberId())
+                                .setDisk(bootstrapping.disk())
+                                .putAllProposal(bootstrapping.proposal()))
                         .build();
             case Described described ->
                 ClusterAnswer.newBuilder()
@@ -35,7 +35,7 @@ final class JoinCodec {
                         .addAllMembers(described.cluster().members())
                         .setRemoved(described.removed())
                         .setReplacementRemoved(described.replacementRemoved())
-                        .setHistory(history(described.cluster().history()))
+                        .setHistory(incarnation(described.cluster().incarnation()))
                         .setHasLeader(described.hasLeader())
                         .setUptimeSeconds(described.uptimeSeconds())
                         .putAllDisks(described.cluster().disks())
@@ -43,35 +43,38 @@ final class JoinCodec {
         };
     }
 
-    static JoinMessage.ClusterAnswer decode(ClusterAnswer answer) {
-        if (answer.hasFounder()) {
-            var founder = answer.getFounder();
-            return new Founder(
-                    founder.getClusterId(), founder.getMemberId(), founder.getDisk(), founder.getProposalMap());
+    static JoinMessage.DescribeResponse decode(ClusterAnswer response) {
+        if (response.hasFounder()) {
+            var bootstrapping = response.getFounder();
+            return new Bootstrapping(
+                    bootstrapping.getClusterId(),
+                    bootstrapping.getMemberId(),
+                    bootstrapping.getDisk(),
+                    bootstrapping.getProposalMap());
         }
-        var told = answer.getHistory();
-        var history = new Incarnation(told.getId(), told.getSince(), told.getFoundersMap());
-        if (!answer.getReady())
-            return answer.hasHistory() ? new Starting(answer.getClusterId(), history) : NotReady.INSTANCE;
+        var encoded = response.getHistory();
+        var incarnation = new Incarnation(encoded.getId(), encoded.getSince(), encoded.getFoundersMap());
+        if (!response.getReady())
+            return response.hasHistory() ? new Starting(response.getClusterId(), incarnation) : NotReady.INSTANCE;
         var cluster = new ClusterDescription(
-                answer.getClusterId(),
-                answer.getClusterVersion(),
-                answer.getMembersList(),
-                history,
-                answer.getDisksMap());
+                response.getClusterId(),
+                response.getClusterVersion(),
+                response.getMembersList(),
+                incarnation,
+                response.getDisksMap());
         return new Described(
                 cluster,
-                answer.getRemoved(),
-                answer.getReplacementRemoved(),
-                answer.getHasLeader(),
-                answer.getUptimeSeconds());
+                response.getRemoved(),
+                response.getReplacementRemoved(),
+                response.getHasLeader(),
+                response.getUptimeSeconds());
     }
 
-    private static io.actd.protocol.join.History history(Incarnation history) {
+    private static io.actd.protocol.join.History incarnation(Incarnation incarnation) {
         return io.actd.protocol.join.History.newBuilder()
-                .setId(history.id())
-                .setSince(history.sinceMillis())
-                .putAllFounders(history.initialDisks())
+                .setId(incarnation.id())
+                .setSince(incarnation.sinceMillis())
+                .putAllFounders(incarnation.initialDisks())
                 .build();
     }
 }

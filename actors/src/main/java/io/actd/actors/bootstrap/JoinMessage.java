@@ -9,29 +9,31 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Messages between {@link ClusterDirectoryClient} and {@link ClusterDirectory}, encoded by {@link JoinCodec}. */
 public sealed interface JoinMessage {
     /**
-     * @param about id of the member that asks, 0 if it does not know it yet
+     * @param subjectId id of the member that asks, 0 if it does not know it yet
      * @param replacement disk without a log that is to take that member's place; 0: none
      */
-    record ClusterQuestion(long about, long replacement, ActorRef<ClusterAnswer> replyTo) implements JoinMessage {}
+    record DescribeRequest(long subjectId, long replacement, ActorRef<DescribeResponse> replyTo)
+            implements JoinMessage {}
 
-    /** The answer to a {@link ClusterQuestion}. */
-    sealed interface ClusterAnswer extends JoinMessage {}
+    /** The answer to a {@link DescribeRequest}. */
+    sealed interface DescribeResponse extends JoinMessage {}
 
     /** The member asked has nothing to tell yet; ask again. */
-    enum NotReady implements ClusterAnswer {
+    enum NotReady implements DescribeResponse {
         INSTANCE
     }
 
     /** The member asked has a log of this history, but can not describe its cluster yet; ask again. */
-    record Starting(long clusterId, Incarnation history) implements ClusterAnswer {}
+    record Starting(long clusterId, Incarnation incarnation) implements DescribeResponse {}
 
     /**
      * The member asked has no log either, and waits for the others to found a cluster.
      *
      * @param proposal the disks with which it would found the cluster, by member id; empty until it knows all of them
      */
-    record Founder(long clusterId, long memberId, long disk, Map<Long, Long> proposal) implements ClusterAnswer {
-        public Founder {
+    record Bootstrapping(long clusterId, long memberId, long disk, Map<Long, Long> proposal)
+            implements DescribeResponse {
+        public Bootstrapping {
             proposal = Map.copyOf(proposal);
         }
     }
@@ -48,7 +50,7 @@ public sealed interface JoinMessage {
             boolean replacementRemoved,
             boolean hasLeader,
             long uptimeSeconds)
-            implements ClusterAnswer {
+            implements DescribeResponse {
         /** True if the member asked about was removed, and another one has its peer URLs. */
         public boolean isReplaced(Collection<String> peerUrls) {
             var urls = Set.copyOf(peerUrls);

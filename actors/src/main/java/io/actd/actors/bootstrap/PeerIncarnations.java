@@ -29,7 +29,7 @@ public final class PeerIncarnations {
     private static final class Peer {
         Status status = Status.PENDING;
         /** From its last response; 0 if it had none. */
-        long history;
+        long incarnation;
 
         String error = "no response yet";
     }
@@ -42,27 +42,27 @@ public final class PeerIncarnations {
     }
 
     /** No connection to the peer could be opened. */
-    public synchronized void unreachable(String url, String error) {
-        failed(url, Status.UNREACHABLE, error);
+    public synchronized void onUnreachable(String url, String error) {
+        recordFailure(url, Status.UNREACHABLE, error);
     }
 
     /** The peer accepted a connection, and a request is sent now. */
-    public synchronized void connected(String url) {
-        if (peer(url).status == Status.UNREACHABLE) failed(url, Status.PENDING, "no response yet");
+    public synchronized void onConnected(String url) {
+        if (peer(url).status == Status.UNREACHABLE) recordFailure(url, Status.PENDING, "no response yet");
     }
 
     /** The peer accepted a connection, but did not respond in time. */
-    public synchronized void timedOut(String url, String error) {
-        failed(url, Status.TIMED_OUT, error);
+    public synchronized void onTimeout(String url, String error) {
+        recordFailure(url, Status.TIMED_OUT, error);
     }
 
-    /** @param history id of the peer's history; 0 if it has no log, or belongs to an unrelated cluster */
-    public synchronized void responded(String url, long history) {
+    /** @param incarnation id of the peer's history; 0 if it has no log, or belongs to an unrelated cluster */
+    public synchronized void onResponse(String url, long incarnation) {
         peer(url).status = Status.RESPONDED;
-        peer(url).history = history;
+        peer(url).incarnation = incarnation;
     }
 
-    private void failed(String url, Status status, String error) {
+    private void recordFailure(String url, Status status, String error) {
         peer(url).status = status;
         peer(url).error = error;
     }
@@ -74,9 +74,9 @@ public final class PeerIncarnations {
     }
 
     /** Whether the member may join this history, or ask it for a place, now. */
-    public synchronized boolean mayJoin(long history, boolean hasLeader) {
+    public synchronized boolean mayJoin(long incarnation, boolean hasLeader) {
         return peers.values().stream().allMatch(peer -> {
-            boolean agrees = peer.history == 0 || peer.history == history;
+            boolean agrees = peer.incarnation == 0 || peer.incarnation == incarnation;
             return switch (peer.status) {
                 case PENDING -> false;
                 case TIMED_OUT -> hasLeader;
@@ -87,11 +87,11 @@ public final class PeerIncarnations {
     }
 
     /** One text such as {@code history 1f at http://a:2380} for each history that the peers have reported. */
-    public synchronized List<String> histories() {
+    public synchronized List<String> incarnations() {
         return peers.entrySet().stream()
-                .filter(peer -> peer.getValue().history != 0)
+                .filter(peer -> peer.getValue().incarnation != 0)
                 .collect(Collectors.groupingBy(
-                        peer -> peer.getValue().history,
+                        peer -> peer.getValue().incarnation,
                         TreeMap::new,
                         Collectors.mapping(Map.Entry::getKey, Collectors.joining(", "))))
                 .entrySet()

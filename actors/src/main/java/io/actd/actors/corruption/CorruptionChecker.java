@@ -6,11 +6,11 @@ import io.actd.actors.api.ReadApi;
 import io.actd.actors.corruption.HashComparison.Corrupt;
 import io.actd.actors.corruption.HashComparison.Equal;
 import io.actd.actors.corruption.HashComparison.Undecided;
-import io.actd.actors.peer.PeerMessage.HashWanted;
-import io.actd.actors.peer.PeerMessage.StoreCheck;
-import io.actd.actors.peer.PeerMessage.StoreDiffers;
-import io.actd.actors.peer.PeerMessage.StoreHash;
-import io.actd.actors.peer.PeerMessage.StoreWanted;
+import io.actd.actors.peer.PeerMessage.CorruptionCheck;
+import io.actd.actors.peer.PeerMessage.HashMismatch;
+import io.actd.actors.peer.PeerMessage.HashRequest;
+import io.actd.actors.peer.PeerMessage.HashResponse;
+import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.actors.role.RaftNode;
 import io.actd.actors.snapshot.SnapshotReceiver;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares this member's store with those of the others, tells them its hashes, and replaces the store if it is corrupt.
  *
- * <p>Senders: other members send {@link Heard}, the guardian sends {@link CheckBeforeServing}. Limits: one question of each
+ * <p>Senders: other members send {@link FromPeer}, the guardian sends {@link CheckBeforeServing}. Limits: one question of each
  * member, one comparison and one hash at a time. Hashing takes a tenth of a thread, and more only while a member waits for the
  * result before it serves clients. On failure the actor is restarted: it forgets a comparison, but a corrupt store stays
  * marked. Its reads block, so it runs on the dispatcher of clients' long reads.
@@ -54,7 +54,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     public sealed interface Command {}
 
     /** A message of another member about its store, or about this member's. */
-    public record Heard(StoreCheck message) implements Command {}
+    public record FromPeer(CorruptionCheck message) implements Command {}
 
     /**
      * Compare the stores, and replace this one if it is corrupt.
@@ -71,10 +71,10 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         HASH_ON
     }
 
-    private record Received(SnapshotReceiver.OpenResponse answer) implements Command {}
+    private record Received(SnapshotReceiver.OpenResponse response) implements Command {}
 
     /** Everything the watch works with. */
-    public record Parts(
+    public record Dependencies(
             ReadApi reads,
             ProposalApi proposals,
             MembershipApi membership,
@@ -84,7 +84,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
             Clock clock,
             CorruptionCheckSettings checks) {}
 
-    private record Question(HashWanted wanted, long askedNanos) {}
+    private record Question(HashRequest request, long askedNanos) {}
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
     private static final long ASK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
@@ -98,12 +98,12 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     private static final int PAUSE = 9;
 
     private final TimerScheduler<Command> timers;
-    private final Parts parts;
+    private final Dependencies parts;
     private final ReadApi member;
     private final ActorRef<SnapshotReceiver.OpenResponse> received;
     private final StoreHasher hashing;
     /** The open question of each member, this one included, by member id. */
-    private final Map<Long, Question> questions = new HashMap<>();
+    private final Map<Long, Question> requests = new HashMap<>();
 
     private @Nullable HashComparison comparison;
     private long comparedNanos;
@@ -116,7 +116,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     /** An entry was proposed that makes the leader's store newer than this one. */
     private boolean newerProposed;
 
-    private CorruptionChecker(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    private CorruptionChecker(ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies parts) {
         super(context);
         context.setLoggerName(CorruptionChecker.class); // otherwise a timer chooses the name
         this.timers = timers;
@@ -124,8 +124,8 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         this.member = parts.reads();
         this.received = context.messageAdapter(SnapshotReceiver.OpenResponse.class, Received::new);
         this.hashing = new StoreHasher(member.state());
-        repeat(Order.COMPARE_STORES, parts.checks().storesEvery());
-        repeat(Order.COMPARE_COMPACTIONS, parts.checks().compactionsEvery());
+        repeat(Order.COMPARE_STORES, parts.checks().periodicInterval());
+        repeat(Order.COMPARE_COMPACTIONS, parts.checks().compactHashInterval());
         if (member.state().isCorrupt()) lookAgain();
     }
 
@@ -133,7 +133,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         if (every.isPositive()) timers.startTimerWithFixedDelay(order, every);
     }
 
-    public static Behavior<Command> create(Parts parts) {
+    public static Behavior<Command> create(Dependencies parts) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new CorruptionChecker(context, timers, parts)));
     }
@@ -146,13 +146,13 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case Heard(HashWanted wanted) -> {
-                questions.put(wanted.from(), new Question(wanted, now()));
+            case FromPeer(HashRequest request) -> {
+                requests.put(request.from(), new Question(request, now()));
                 look();
             }
-            case Heard(StoreHash hash) -> onHash(hash);
-            case Heard(StoreDiffers differs) -> replaceStore("it differs from those of a majority of the members");
-            case Heard(StoreWanted wanted) -> parts.raftNode().tell(new RaftNode.SendSnapshot(wanted.from()));
+            case FromPeer(HashResponse hash) -> onHash(hash);
+            case FromPeer(HashMismatch differs) -> replaceStore("it differs from those of a majority of the members");
+            case FromPeer(SnapshotRequest request) -> parts.raftNode().tell(new RaftNode.SendSnapshot(request.from()));
             case CheckBeforeServing check -> onCheckBeforeServing(check);
             case Received(SnapshotReceiver.Opened opened) ->
                 parts.raftNode().tell(new RaftNode.ReplaceStore(opened.snapshot()));
@@ -204,35 +204,35 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         comparison = new HashComparison(
                 member.memberId(), revision, compacted, state.membership().voters(), all);
         comparedNanos = now();
-        questions.put(member.memberId(), new Question(question(member.memberId(), soon), comparedNanos));
+        requests.put(member.memberId(), new Question(request(member.memberId(), soon), comparedNanos));
         askOthers(soon);
         look();
         return true;
     }
 
-    private HashWanted question(long to, boolean soon) {
+    private HashRequest request(long to, boolean soon) {
         var now = Objects.requireNonNull(comparison);
-        return new HashWanted(member.memberId(), to, now.revision(), now.compactedRevision(), soon);
+        return new HashRequest(member.memberId(), to, now.revision(), now.compactedRevision(), soon);
     }
 
     private void askOthers(boolean soon) {
         askedNanos = now();
         for (long other : Objects.requireNonNull(comparison).awaited()) {
-            if (other != member.memberId()) parts.peers().send(question(other, soon));
+            if (other != member.memberId()) parts.peers().send(request(other, soon));
         }
     }
 
-    private void onHash(StoreHash hash) {
+    private void onHash(HashResponse hash) {
         var now = comparison;
         if (now == null || !now.isAt(hash.revision(), hash.compactedRevision())) return;
-        if (hash.known()) now.known(hash.from(), hash.hash());
-        else now.unknown(hash.from());
+        if (hash.known()) now.recordHash(hash.from(), hash.hash());
+        else now.recordUnavailable(hash.from());
         if (now.awaited().isEmpty()) conclude(now);
     }
 
     private void conclude(HashComparison done) {
         comparison = null;
-        questions.remove(member.memberId());
+        requests.remove(member.memberId());
         switch (done.verdict()) {
             case Equal equal -> mayServe(true);
             case Corrupt(Set<Long> members) -> {
@@ -242,7 +242,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
                             .error("the data of member {} is corrupt; hashes at {}", MemberIds.hex(corrupt), done);
                     if (corrupt == member.memberId())
                         replaceStore("it differs from those of a majority of the members");
-                    else parts.peers().send(new StoreDiffers(member.memberId(), corrupt, done.revision()));
+                    else parts.peers().send(new HashMismatch(member.memberId(), corrupt, done.revision()));
                 }
                 if (!members.contains(member.memberId())) mayServe(true);
             }
@@ -277,7 +277,7 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         answerQuestions();
         if (compared != null && compared == comparison && compared.awaited().isEmpty()) conclude(compared);
         if (replacing || member.state().isCorrupt()) goOnReplacing();
-        if (comparison != null || !questions.isEmpty() || replacing) lookAgain();
+        if (comparison != null || !requests.isEmpty() || replacing) lookAgain();
     }
 
     private void lookAgain() {
@@ -291,33 +291,34 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         if (!compared.hasMajority() && nanos < ARRIVAL_NANOS) return;
         for (long other : compared.awaited()) {
             if (other == member.memberId()) continue;
-            if (late || !parts.membership().connections().isConnected(other)) compared.unknown(other);
+            if (late || !parts.membership().connections().isConnected(other)) compared.recordUnavailable(other);
         }
     }
 
     private void answerQuestions() {
-        for (var question : questions.values().toArray(Question[]::new)) {
-            var wanted = question.wanted();
+        for (var question : requests.values().toArray(Question[]::new)) {
+            var request = question.request();
             boolean late = now() - question.askedNanos() > PATIENCE_NANOS;
-            switch (hashing.kept(wanted)) {
-                case StoreHasher.Known(int hash) -> answer(wanted, true, hash);
-                case StoreHasher.Unknown.FOR_EVER -> answer(wanted, false, 0);
-                case StoreHasher.Unknown.YET -> {
-                    if (late || member.state().isCorrupt()) answer(wanted, false, 0);
-                    else hashing.begin(wanted);
+            switch (hashing.lookUp(request)) {
+                case StoreHasher.Known(int hash) -> response(request, true, hash);
+                case StoreHasher.Unknown.COMPACTED -> response(request, false, 0);
+                case StoreHasher.Unknown.PENDING -> {
+                    if (late || member.state().isCorrupt()) response(request, false, 0);
+                    else hashing.start(request);
                 }
             }
         }
-        if (hashing.isUnderWay() && !timers.isTimerActive(Order.HASH_ON))
+        if (hashing.isRunning() && !timers.isTimerActive(Order.HASH_ON))
             getContext().getSelf().tell(Order.HASH_ON);
     }
 
-    private void answer(HashWanted wanted, boolean known, int hash) {
-        questions.remove(wanted.from());
+    private void response(HashRequest request, boolean known, int hash) {
+        requests.remove(request.from());
         long self = member.memberId();
-        var answer = new StoreHash(self, wanted.from(), wanted.revision(), wanted.compactedRevision(), known, hash);
-        if (wanted.from() == self) onHash(answer);
-        else parts.peers().send(answer);
+        var response =
+                new HashResponse(self, request.from(), request.revision(), request.compactedRevision(), known, hash);
+        if (request.from() == self) onHash(response);
+        else parts.peers().send(response);
     }
 
     private void hashOn() {
@@ -325,22 +326,22 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         try {
             var taken = hashing.step();
             if (taken != null) {
-                for (var question : questions.values().toArray(Question[]::new)) {
-                    if (taken.answers(question.wanted())) answer(question.wanted(), true, taken.hash());
+                for (var request : requests.values().toArray(Question[]::new)) {
+                    if (taken.satisfies(request.request())) response(request.request(), true, taken.hash());
                 }
             }
         } catch (UncheckedIOException e) {
             getContext().getLog().error("the store can not be read", e);
-            for (var question : questions.values().toArray(Question[]::new)) answer(question.wanted(), false, 0);
+            for (var request : requests.values().toArray(Question[]::new)) response(request.request(), false, 0);
             replaceStore("it can not be read");
             return;
         }
-        if (!hashing.isUnderWay()) {
+        if (!hashing.isRunning()) {
             look();
             return;
         }
-        boolean soon = questions.values().stream()
-                .anyMatch(question -> question.wanted().soon());
+        boolean soon =
+                requests.values().stream().anyMatch(request -> request.request().urgent());
         long pause = soon ? 1 : PAUSE * (now() - begun);
         timers.startSingleTimer(Order.HASH_ON, Duration.ofNanos(Math.max(1, pause)));
     }
@@ -378,10 +379,10 @@ public final class CorruptionChecker extends AbstractMatchingBehavior<Corruption
         if (status.isLeader()) {
             var others = new TreeSet<>(state.membership().voters());
             others.remove(member.memberId());
-            parts.membership().connections().longestConnected(others).ifPresent(heir -> parts.membership()
-                    .transferLeadership(heir, outcome -> {}));
+            parts.membership().connections().longestConnected(others).ifPresent(transferee -> parts.membership()
+                    .transferLeadership(transferee, outcome -> {}));
         } else if (status.hasLeader()) {
-            if (newerProposed) parts.peers().send(new StoreWanted(member.memberId(), status.leader()));
+            if (newerProposed) parts.peers().send(new SnapshotRequest(member.memberId(), status.leader()));
             propose(AlarmRequest.newBuilder().setAction(AlarmAction.GET)); // changes nothing
             newerProposed = true;
         }

@@ -60,12 +60,12 @@ final class HashComparison {
         return Set.copyOf(awaited);
     }
 
-    void known(long member, int hash) {
+    void recordHash(long member, int hash) {
         if (awaited.remove(member)) hashes.put(member, hash);
     }
 
     /** This member can not tell its hash, or does not answer. */
-    void unknown(long member) {
+    void recordUnavailable(long member) {
         awaited.remove(member);
     }
 
@@ -75,10 +75,10 @@ final class HashComparison {
 
     /** Whether more than half of the voters have the same hash. */
     boolean hasMajority() {
-        return hashOfMajority().isPresent();
+        return majorityHash().isPresent();
     }
 
-    private OptionalInt hashOfMajority() {
+    private OptionalInt majorityHash() {
         var votes = new HashMap<Integer, Integer>();
         hashes.forEach((member, hash) -> votes.merge(hash, voters.contains(member) ? 1 : 0, Integer::sum));
         return votes.entrySet().stream()
@@ -89,16 +89,16 @@ final class HashComparison {
 
     Verdict verdict() {
         if (Set.copyOf(hashes.values()).size() <= 1) return Equal.INSTANCE;
-        var right = hashOfMajority();
-        if (right.isPresent()) return new Corrupt(othersThan(right.getAsInt()));
+        var right = majorityHash();
+        if (right.isPresent()) return new Corrupt(membersDifferingFrom(right.getAsInt()));
         var own = hashes.get(self);
-        return new Undecided(own == null ? hashes.keySet() : othersThan(own));
+        return new Undecided(own == null ? hashes.keySet() : membersDifferingFrom(own));
     }
 
-    private Set<Long> othersThan(int hash) {
+    private Set<Long> membersDifferingFrom(int hash) {
         var others = new HashSet<Long>();
-        hashes.forEach((member, its) -> {
-            if (its != hash) others.add(member);
+        hashes.forEach((member, memberHash) -> {
+            if (memberHash != hash) others.add(member);
         });
         return others;
     }

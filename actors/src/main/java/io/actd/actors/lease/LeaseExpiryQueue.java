@@ -22,16 +22,16 @@ final class LeaseExpiryQueue {
      * A renewal only changes expiresAt. The lease keeps its place in the order until that place is due, and then moves to its
      * new one. So no lease ends too early, and a keep-alive needs no sorting.
      */
-    private static final Comparator<TrackedLease> BY_PLACE =
+    private static final Comparator<TrackedLease> BY_QUEUE_TIME =
             Comparator.<TrackedLease>comparingLong(lease -> lease.queuedAt).thenComparingLong(lease -> lease.id);
 
     /** From this many leases on, expiries after a promotion are spread (spec L-6). */
-    private static final int SPREAD_FROM = 1000;
+    private static final int MIN_LEASES_TO_SPREAD = 1000;
 
     private static final long SPREAD_PER_SECOND = 750;
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
-    private final NavigableSet<TrackedLease> order = new TreeSet<>(BY_PLACE);
+    private final NavigableSet<TrackedLease> order = new TreeSet<>(BY_QUEUE_TIME);
     /** Leases long enough to be checkpointed. All wait equally long, so order of insertion is order of time. */
     private final Set<TrackedLease> checkpointSchedule = new LinkedHashSet<>();
 
@@ -45,19 +45,19 @@ final class LeaseExpiryQueue {
      * The clock of a new leader (spec L-6). Each lease gets its recorded remaining life, or all of its life if none is
      * recorded, and the extension on top.
      */
-    static LeaseExpiryQueue promoted(List<LeaseInfo> known, long now, long extensionMillis, long checkpointMillis) {
-        var clock = new LeaseExpiryQueue(checkpointMillis);
+    static LeaseExpiryQueue forNewLeader(List<LeaseInfo> known, long now, long extensionMillis, long checkpointMillis) {
+        var queue = new LeaseExpiryQueue(checkpointMillis);
         var all = new ArrayList<TrackedLease>(known.size());
         for (var info : known) {
             var lease = new TrackedLease(info.leaseId(), info.ttlSeconds(), info.grantId());
             long seconds = info.remainingSeconds() > 0 ? info.remainingSeconds() : info.ttlSeconds();
-            lease.expiresAt = endOf(now, seconds) + extensionMillis;
+            lease.expiresAt = expiryOf(now, seconds) + extensionMillis;
             lease.checkpointSeconds = info.remainingSeconds();
             all.add(lease);
         }
-        if (all.size() >= SPREAD_FROM) spread(all);
-        all.forEach(lease -> clock.begin(lease, now));
-        return clock;
+        if (all.size() >= MIN_LEASES_TO_SPREAD) spread(all);
+        all.forEach(lease -> queue.track(lease, now));
+        return queue;
     }
 
     /** Delays expiries so that at most {@link #SPREAD_PER_SECOND} leases end in one second; none ends earlier than before. */
@@ -73,11 +73,11 @@ final class LeaseExpiryQueue {
     }
 
     /** Adds one millisecond, because both the beginning and the end are rounded down. */
-    private static long endOf(long now, long seconds) {
+    private static long expiryOf(long now, long seconds) {
         return now + 1 + seconds * 1000;
     }
 
-    private void begin(TrackedLease lease, long now) {
+    private void track(TrackedLease lease, long now) {
         leases.put(lease.id, lease);
         enqueue(lease, lease.expiresAt);
         scheduleCheckpoint(lease, now);
@@ -104,8 +104,8 @@ final class LeaseExpiryQueue {
             lease.waiters.addAll(before.waiters);
             remove(leaseId);
         }
-        lease.expiresAt = endOf(now, ttlSeconds);
-        begin(lease, now);
+        lease.expiresAt = expiryOf(now, ttlSeconds);
+        track(lease, now);
     }
 
     /** Forgets a lease; null if it is not known. */
@@ -121,13 +121,13 @@ final class LeaseExpiryQueue {
     /** Gives a lease its full life again; the lease must not be expired. */
     void renew(TrackedLease lease, long now) {
         // After a promotion it may have more than its full life left: a renewal never takes any away.
-        lease.expiresAt = Math.max(lease.expiresAt, endOf(now, lease.ttlSeconds));
+        lease.expiresAt = Math.max(lease.expiresAt, expiryOf(now, lease.ttlSeconds));
         lease.checkpointSeconds = 0;
         scheduleCheckpoint(lease, now);
     }
 
     /** Takes up to {@code max} expired leases out of the order, oldest first, to be revoked or given to {@link #retry}. */
-    List<TrackedLease> takeExpired(long now, int max) {
+    List<TrackedLease> pollExpired(long now, int max) {
         var expired = new ArrayList<TrackedLease>();
         while (expired.size() < max && !order.isEmpty() && order.first().queuedAt <= now) {
             var lease = order.first();
@@ -158,7 +158,7 @@ final class LeaseExpiryQueue {
     }
 
     /** Up to {@code max} leases whose remaining life is to be recorded now (spec L-7). */
-    List<TrackedLease> takeCheckpoints(long now, int max) {
+    List<TrackedLease> pollCheckpoints(long now, int max) {
         var due = new ArrayList<TrackedLease>();
         for (var lease : checkpointSchedule) {
             if (due.size() == max || lease.checkpointAt > now) break;
@@ -178,7 +178,7 @@ final class LeaseExpiryQueue {
      * change of leader.
      */
     private static long remainingSecondsUp(TrackedLease lease, long now) {
-        long most = lease.checkpointSeconds > 0 ? lease.checkpointSeconds : lease.ttlSeconds;
-        return Math.min(most, (lease.expiresAt - now + 999) / 1000);
+        long max = lease.checkpointSeconds > 0 ? lease.checkpointSeconds : lease.ttlSeconds;
+        return Math.min(max, (lease.expiresAt - now + 999) / 1000);
     }
 }

@@ -40,23 +40,23 @@ public final class LeaseListings {
     }
 
     /** Adds the keys to the leader's response, once this member has applied everything that was committed before the call. */
-    public void addCommittedKeys(LeaseTimeToLiveResponse response, ResponseCallback reply) {
+    public void addCommittedKeys(LeaseTimeToLiveResponse response, ResponseCallback callback) {
         member.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                addKeys(response, reply);
+                addKeys(response, callback);
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                reply.complete(Outcome.failure(refusal));
+            public void reject(EtcdError error) {
+                callback.complete(Outcome.failure(error));
             }
         });
     }
 
     /** Adds the keys that are attached in the applied state (spec L-16). */
-    void addKeys(LeaseTimeToLiveResponse response, ResponseCallback reply) {
-        submit(reply, () -> {
+    void addKeys(LeaseTimeToLiveResponse response, ResponseCallback callback) {
+        submit(callback, () -> {
             var leases = member.state().leases();
             var withKeys = response.toBuilder();
             long bytesLeft = maxBytes();
@@ -75,23 +75,23 @@ public final class LeaseListings {
     /**
      * Lists all leases (spec L-17). The caller must wait for the reply before it calls again.
      *
-     * @param clock the leader's leases, listed in order of expiry; null on other members, which list theirs by ID
+     * @param tracked the leader's leases, listed in order of expiry; null on other members, which list theirs by ID
      */
-    void listLeases(@Nullable Collection<TrackedLease> clock, ResponseCallback reply) {
+    void listLeases(@Nullable Collection<TrackedLease> tracked, ResponseCallback callback) {
         if (member.state().leases().count() * LEASE_BYTES > maxBytes()) {
-            reply.complete(Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE));
-        } else if (clock == null) {
+            callback.complete(Outcome.failure(EtcdError.LEASE_LIST_TOO_LARGE));
+        } else if (tracked == null) {
             submit(
-                    reply,
+                    callback,
                     () -> leases(member.state().leases().all().stream()
                             .map(lease -> status(lease.leaseId()))
                             .toList()));
         } else {
-            var expiries = clock.stream()
+            var expiries = tracked.stream()
                     .map(lease -> new Expiry(lease.id, lease.expiresAt))
                     .toList();
             submit(
-                    reply,
+                    callback,
                     () -> leases(expiries.stream()
                             .sorted(Comparator.comparingLong(Expiry::atMillis).thenComparingLong(Expiry::leaseId))
                             .map(expiry -> status(expiry.leaseId()))
@@ -114,15 +114,15 @@ public final class LeaseListings {
         return member.memory().of(MemoryBudgets.Budget.REPLIES).limitBytes() / 2;
     }
 
-    private void submit(ResponseCallback reply, Supplier<Outcome> build) {
+    private void submit(ResponseCallback callback, Supplier<Outcome> build) {
         if (queued.incrementAndGet() > MAX_QUEUED) {
             queued.decrementAndGet();
-            reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+            callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         member.listExecutor().execute(() -> {
             queued.decrementAndGet();
-            reply.complete(build.get());
+            callback.complete(build.get());
         });
     }
 }

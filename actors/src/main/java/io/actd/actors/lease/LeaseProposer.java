@@ -40,8 +40,8 @@ final class LeaseProposer {
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                lessor.tell(message.apply(refusal));
+            public void reject(EtcdError error) {
+                lessor.tell(message.apply(error));
             }
         });
     }
@@ -52,7 +52,7 @@ final class LeaseProposer {
         propose(
                 term,
                 barrier,
-                outcome -> message.apply(outcome instanceof Outcome.Failure refused ? refused.error() : null));
+                outcome -> message.apply(outcome instanceof Outcome.Failure rejected ? rejected.error() : null));
     }
 
     void revoke(long term, TrackedLease lease, Function<Outcome, Lessor.Command> message) {

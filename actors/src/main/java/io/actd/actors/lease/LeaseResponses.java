@@ -21,43 +21,44 @@ final class LeaseResponses {
     }
 
     /** Spec L-10: the granted time to live, not what is left. */
-    void renewed(PendingKeepAlive renewal, long ttlSeconds) {
-        keepAlive(renewal, ttlSeconds);
+    void sendRenewed(PendingKeepAlive keepAlive, long ttlSeconds) {
+        sendKeepAlive(keepAlive, ttlSeconds);
     }
 
     /** Spec L-11: no error; the stream goes on. */
-    void gone(PendingKeepAlive renewal) {
-        keepAlive(renewal, 0);
+    void sendNotFound(PendingKeepAlive keepAlive) {
+        sendKeepAlive(keepAlive, 0);
     }
 
-    private void keepAlive(PendingKeepAlive renewal, long ttlSeconds) {
-        renewal.reply()
+    private void sendKeepAlive(PendingKeepAlive keepAlive, long ttlSeconds) {
+        keepAlive
+                .reply()
                 .complete(Outcome.success(LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(member.header(renewal.headerRevision()))
-                        .setID(renewal.leaseId())
+                        .setHeader(member.header(keepAlive.headerRevision()))
+                        .setID(keepAlive.leaseId())
                         .setTTL(ttlSeconds)
                         .build()));
     }
 
     /** Spec L-16: whole seconds, rounded down; 0 for a lease that is expired but not revoked (spec L-8). */
-    void timeToLive(Lessor.TimeToLive request, long grantedSeconds, long remainingMillis) {
+    void sendTimeToLive(Lessor.TimeToLive request, long grantedSeconds, long remainingMillis) {
         long leaseId = request.leaseId();
-        var answer = LeaseTimeToLiveResponse.newBuilder()
+        var response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(header())
                 .setID(leaseId)
                 .setTTL(Math.max(0, remainingMillis / 1000))
                 .setGrantedTTL(grantedSeconds);
-        if (request.keys()) listings.addKeys(answer.build(), request.reply());
-        else request.reply().complete(Outcome.success(answer.build()));
+        if (request.keys()) listings.addKeys(response.build(), request.reply());
+        else request.reply().complete(Outcome.success(response.build()));
     }
 
     /** Spec L-16. */
-    void unknown(Lessor.TimeToLive request) {
-        var answer = LeaseTimeToLiveResponse.newBuilder()
+    void sendUnknownLease(Lessor.TimeToLive request) {
+        var response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(header())
                 .setID(request.leaseId())
                 .setTTL(-1);
-        request.reply().complete(Outcome.success(answer.build()));
+        request.reply().complete(Outcome.success(response.build()));
     }
 
     private ResponseHeader header() {

@@ -53,20 +53,20 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** A question that only the leader's clock can answer. */
-    public sealed interface Question extends Command {
+    public sealed interface Request extends Command {
         long leaseId();
 
         ResponseCallback reply();
     }
 
     /** Answered with a LeaseKeepAliveResponse (spec L-10 to L-14). */
-    public record KeepAlive(long leaseId, ResponseCallback reply) implements Question {}
+    public record KeepAlive(long leaseId, ResponseCallback reply) implements Request {}
 
     /** Answered with a LeaseTimeToLiveResponse (spec L-16). */
-    public record TimeToLive(long leaseId, boolean keys, ResponseCallback reply) implements Question {}
+    public record TimeToLive(long leaseId, boolean keys, ResponseCallback reply) implements Request {}
 
     /** Answered with a LeaseLeasesResponse (spec L-17). */
-    public record Leases(ResponseCallback reply) implements Command {}
+    public record ListLeases(ResponseCallback reply) implements Command {}
 
     /** Sent by the only timer. */
     enum Tick implements Command {
@@ -74,17 +74,17 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** This member surely leads and has applied everything committed before; or the refusal if that could not be confirmed. */
-    private record Confirmed(Object attempt, @Nullable EtcdError refusal) implements Command {}
+    private record Confirmed(Object attempt, @Nullable EtcdError error) implements Command {}
 
     /** Everything that may concern this keep-alive is applied now; or the refusal if that could not be confirmed. */
     private record RenewalSure(
-            PendingKeepAlive renewal, @Nullable EtcdError refusal) implements Command {}
+            PendingKeepAlive keepAlive, @Nullable EtcdError error) implements Command {}
 
     private record TimeToLiveSure(
-            TimeToLive request, @Nullable EtcdError refusal) implements Command {}
+            TimeToLive request, @Nullable EtcdError error) implements Command {}
 
     /** The recorded remaining life of this lease is cleared, or could not be. */
-    private record CheckpointCleared(TrackedLease lease, PendingKeepAlive renewal, Outcome outcome)
+    private record CheckpointCleared(TrackedLease lease, PendingKeepAlive keepAlive, Outcome outcome)
             implements Command {}
 
     private record RevokeEnded(TrackedLease lease, Outcome outcome) implements Command {}
@@ -103,7 +103,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private final MemberMetrics metrics;
     private final Clock time;
     private final LeaseListings listings;
-    private final LeaseResponses answers;
+    private final LeaseResponses responses;
     private final LeaseProposer consensus;
     private final long originNanos;
 
@@ -124,7 +124,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     private long lastHeardMillis;
 
     /** Requests that wait for leadership to be confirmed, in order. */
-    private final Deque<Question> parked = new ArrayDeque<>();
+    private final Deque<Request> parked = new ArrayDeque<>();
 
     /** LeaseLeases callers that wait for the next list. One list is built at a time, and its callers share it. */
     private final List<ResponseCallback> listCallers = new ArrayList<>();
@@ -157,7 +157,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         this.time = time;
         this.metrics = metrics;
         this.listings = new LeaseListings(member);
-        this.answers = new LeaseResponses(member, listings);
+        this.responses = new LeaseResponses(member, listings);
         this.consensus = new LeaseProposer(log, member, context.getSelf());
         this.originNanos = time.nanoTime();
         // Fixed delay: after a pause of the process one round is enough.
@@ -177,19 +177,19 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
                 case Demoted demoted -> onDemoted();
                 case KeepAlive keepAlive ->
                     whenLeading(
-                            keepAlive, () -> renew(new PendingKeepAlive(keepAlive, answers.storeRevision(), false)));
+                            keepAlive, () -> renew(new PendingKeepAlive(keepAlive, responses.storeRevision(), false)));
                 case TimeToLive request -> whenLeading(request, () -> tell(request, false));
-                case Leases request -> onLeases(request.reply());
+                case ListLeases request -> onLeases(request.reply());
                 case Listed listed -> onListed();
                 case Tick tick -> onTick();
                 case Confirmed confirmation -> onConfirmed(confirmation);
-                case RenewalSure sure -> onRenewalSure(sure);
-                case TimeToLiveSure sure -> onTimeToLiveSure(sure);
+                case RenewalSure confirmed -> onRenewalSure(confirmed);
+                case TimeToLiveSure confirmed -> onTimeToLiveSure(confirmed);
                 case CheckpointCleared cleared -> onCheckpointCleared(cleared);
                 case RevokeEnded ended -> onRevokeEnded(ended);
             }
         } catch (RuntimeException e) {
-            var waiting = asked(message);
+            var waiting = request(message);
             if (waiting != null) waiting.complete(Outcome.failure(EtcdError.STOPPED));
             throw e;
         }
@@ -197,13 +197,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** The reply to refuse if handling this message fails, because it is not kept anywhere else yet; null if there is none. */
-    private static @Nullable ResponseCallback asked(Command message) {
+    private static @Nullable ResponseCallback request(Command message) {
         return switch (message) {
-            case Question question -> question.reply();
-            case Leases leases -> leases.reply();
-            case RenewalSure sure -> sure.renewal().reply();
-            case TimeToLiveSure sure -> sure.request().reply();
-            case CheckpointCleared cleared -> cleared.renewal().reply();
+            case Request request -> request.reply();
+            case ListLeases leases -> leases.reply();
+            case RenewalSure confirmed -> confirmed.keepAlive().reply();
+            case TimeToLiveSure confirmed -> confirmed.request().reply();
+            case CheckpointCleared cleared -> cleared.keepAlive().reply();
             default -> null;
         };
     }
@@ -212,8 +212,8 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
             parked.forEach(request -> refuse(request, EtcdError.STOPPED));
-            listCallers.forEach(reply -> reply.complete(Outcome.failure(EtcdError.STOPPED)));
-            takeWaiters().forEach(renewal -> renewal.reply().complete(Outcome.failure(EtcdError.STOPPED)));
+            listCallers.forEach(callback -> callback.complete(Outcome.failure(EtcdError.STOPPED)));
+            takeWaiters().forEach(keepAlive -> keepAlive.reply().complete(Outcome.failure(EtcdError.STOPPED)));
             return this;
         }
         return Behaviors.unhandled();
@@ -247,7 +247,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         var lease = leases.remove(leaseId);
         if (lease == null) return;
         waiting -= lease.waiters.size();
-        lease.waiters.forEach(answers::gone);
+        lease.waiters.forEach(responses::sendNotFound);
     }
 
     // ---- leading
@@ -265,7 +265,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         confirming = false;
         var waiters = takeWaiters();
         clock = null;
-        waiters.forEach(renewal -> refuse(renewal.asked(), EtcdError.LEADER_CHANGED));
+        waiters.forEach(keepAlive -> refuse(keepAlive.request(), EtcdError.LEADER_CHANGED));
         unpark(request -> refuse(request, EtcdError.LEADER_CHANGED));
     }
 
@@ -284,14 +284,14 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         var attempt = new Object();
         confirmAttempt = attempt;
         if (clock == null && leadingTerm == restartedInTerm)
-            consensus.whenProposalsApplied(leadingTerm, refusal -> new Confirmed(attempt, refusal));
-        else consensus.whenApplied(refusal -> new Confirmed(attempt, refusal));
+            consensus.whenProposalsApplied(leadingTerm, error -> new Confirmed(attempt, error));
+        else consensus.whenApplied(error -> new Confirmed(attempt, error));
     }
 
     private void onConfirmed(Confirmed confirmation) {
         if (!confirming || confirmation.attempt() != confirmAttempt) return;
         confirming = false;
-        if (confirmation.refusal() != null) {
+        if (confirmation.error() != null) {
             // The next tick asks again.
             unpark(request -> refuse(request, EtcdError.NOT_PRIMARY_LESSOR));
             return;
@@ -299,7 +299,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         confirmed = true;
         lastHeardMillis = now();
         if (clock == null) {
-            clock = LeaseExpiryQueue.promoted(
+            clock = LeaseExpiryQueue.forNewLeader(
                     member.state().leases().all(),
                     now(),
                     settings.electionTimeoutMillis(),
@@ -311,13 +311,13 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         if (confirmed && leases != null) lookAfter(leases);
     }
 
-    private void unpark(Consumer<Question> handler) {
+    private void unpark(Consumer<Request> handler) {
         // One request at a time: if one fails, the others are still here to be refused.
         for (int left = parked.size(); left > 0 && !parked.isEmpty(); left--) handler.accept(parked.remove());
     }
 
     /** Runs the action now if this member surely leads, later if it does not know yet. */
-    private void whenLeading(Question request, Runnable action) {
+    private void whenLeading(Request request, Runnable action) {
         boolean promotionIsOnItsWay = leadingTerm == 0 && member.status().isLeader();
         if (leadingTerm == 0 && !promotionIsOnItsWay) {
             refuse(request, EtcdError.NOT_LEADER);
@@ -356,7 +356,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     private void lookAfter(LeaseExpiryQueue leases) {
         revokeExpired(leases);
-        var checkpoints = leases.takeCheckpoints(now(), CHECKPOINTS_PER_ROUND); // spec L-7
+        var checkpoints = leases.pollCheckpoints(now(), CHECKPOINTS_PER_ROUND); // spec L-7
         if (!checkpoints.isEmpty()) consensus.checkpoint(leadingTerm, checkpoints);
     }
 
@@ -364,7 +364,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     /** Proposes revocations up to the limit; each one that ends makes room for the next. */
     private void revokeExpired(LeaseExpiryQueue leases) {
-        for (var lease : leases.takeExpired(now(), MAX_REVOKING - revoking)) {
+        for (var lease : leases.pollExpired(now(), MAX_REVOKING - revoking)) {
             revoking++;
             consensus.revoke(leadingTerm, lease, outcome -> new RevokeEnded(lease, outcome));
         }
@@ -381,9 +381,9 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
             switch (ended.outcome()) {
                 // Changed removes the lease as well; if it does not come, the revocation is tried again.
                 case Outcome.Success ok -> leases.retry(lease, now() + settings.requestTimeoutMillis());
-                case Outcome.Failure refused
-                when refused.error() == EtcdError.LEASE_NOT_FOUND -> gone(leases, lease.id);
-                case Outcome.Failure refused ->
+                case Outcome.Failure rejected
+                when rejected.error() == EtcdError.LEASE_NOT_FOUND -> gone(leases, lease.id);
+                case Outcome.Failure rejected ->
                     leases.retry(lease, now() + settings.tick().toMillis());
             }
         }
@@ -392,25 +392,25 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     // ---- keep-alive
 
-    private void renew(PendingKeepAlive renewal) {
+    private void renew(PendingKeepAlive keepAlive) {
         var leases = clock;
         if (leases == null) {
-            refuse(renewal.asked(), EtcdError.LEADER_CHANGED);
+            refuse(keepAlive.request(), EtcdError.LEADER_CHANGED);
             return;
         }
-        var lease = findApplied(leases, renewal.leaseId());
-        if (!renewal.sure() && (lease == null || mayBeWrong())) {
-            consensus.whenApplied(refusal -> new RenewalSure(renewal.nowSure(), refusal));
+        var lease = findApplied(leases, keepAlive.leaseId());
+        if (!keepAlive.confirmed() && (lease == null || mayBeWrong())) {
+            consensus.whenApplied(error -> new RenewalSure(keepAlive.asConfirmed(), error));
         } else if (lease == null) {
-            answers.gone(renewal); // spec L-11
+            responses.sendNotFound(keepAlive); // spec L-11
         } else if (lease.isExpired(now())) {
-            awaitRevocation(lease, renewal);
+            awaitRevocation(lease, keepAlive);
         } else if (lease.checkpointSeconds > 0) {
-            clearCheckpoint(lease, renewal);
+            clearCheckpoint(lease, keepAlive);
         } else {
             leases.renew(lease, now());
             metrics.leaseRenewed();
-            answers.renewed(renewal, lease.ttlSeconds);
+            responses.sendRenewed(keepAlive, lease.ttlSeconds);
         }
     }
 
@@ -434,41 +434,41 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
     }
 
     /** Spec L-12. */
-    private void awaitRevocation(TrackedLease lease, PendingKeepAlive renewal) {
+    private void awaitRevocation(TrackedLease lease, PendingKeepAlive keepAlive) {
         if (waiting >= MAX_WAITING) {
-            renewal.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+            keepAlive.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
         waiting++;
-        lease.waiters.add(renewal);
+        lease.waiters.add(keepAlive);
     }
 
     /**
      * Clears the recorded remaining life before the client gets its answer: otherwise the next leader would end the renewed
      * lease too early.
      */
-    private void clearCheckpoint(TrackedLease lease, PendingKeepAlive renewal) {
+    private void clearCheckpoint(TrackedLease lease, PendingKeepAlive keepAlive) {
         lease.clearsInFlight++;
-        consensus.clearCheckpoint(leadingTerm, lease, outcome -> new CheckpointCleared(lease, renewal, outcome));
+        consensus.clearCheckpoint(leadingTerm, lease, outcome -> new CheckpointCleared(lease, keepAlive, outcome));
     }
 
     private void onCheckpointCleared(CheckpointCleared cleared) {
         cleared.lease().clearsInFlight--;
-        if (cleared.outcome() instanceof Outcome.Failure refused) {
-            cleared.renewal().reply().complete(refused);
+        if (cleared.outcome() instanceof Outcome.Failure rejected) {
+            cleared.keepAlive().reply().complete(rejected);
             return;
         }
         cleared.lease().checkpointSeconds = 0;
-        renew(cleared.renewal());
+        renew(cleared.keepAlive());
     }
 
-    private void onRenewalSure(RenewalSure sure) {
-        if (sure.refusal() != null) {
-            sure.renewal().reply().complete(Outcome.failure(sure.refusal()));
+    private void onRenewalSure(RenewalSure confirmed) {
+        if (confirmed.error() != null) {
+            confirmed.keepAlive().reply().complete(Outcome.failure(confirmed.error()));
             return;
         }
-        learn(sure.renewal().leaseId());
-        renew(sure.renewal());
+        learn(confirmed.keepAlive().leaseId());
+        renew(confirmed.keepAlive());
     }
 
     /** Adds a lease whose grant is applied but whose {@link Changed} has not come yet. */
@@ -480,31 +480,31 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
 
     // ---- questions
 
-    private void tell(TimeToLive request, boolean sure) {
+    private void tell(TimeToLive request, boolean confirmed) {
         var leases = clock;
         if (leases == null) {
             refuse(request, EtcdError.LEADER_CHANGED);
             return;
         }
         var lease = findApplied(leases, request.leaseId());
-        if (!sure && (lease == null || mayBeWrong()))
-            consensus.whenApplied(refusal -> new TimeToLiveSure(request, refusal));
-        else if (lease == null) answers.unknown(request);
-        else answers.timeToLive(request, lease.ttlSeconds, lease.expiresAt - now());
+        if (!confirmed && (lease == null || mayBeWrong()))
+            consensus.whenApplied(error -> new TimeToLiveSure(request, error));
+        else if (lease == null) responses.sendUnknownLease(request);
+        else responses.sendTimeToLive(request, lease.ttlSeconds, lease.expiresAt - now());
     }
 
-    private void onTimeToLiveSure(TimeToLiveSure sure) {
-        if (sure.refusal() != null) {
-            refuse(sure.request(), sure.refusal());
+    private void onTimeToLiveSure(TimeToLiveSure confirmed) {
+        if (confirmed.error() != null) {
+            refuse(confirmed.request(), confirmed.error());
             return;
         }
-        learn(sure.request().leaseId());
-        tell(sure.request(), true);
+        learn(confirmed.request().leaseId());
+        tell(confirmed.request(), true);
     }
 
-    private void onLeases(ResponseCallback reply) {
-        if (listCallers.size() < MAX_WAITING) listCallers.add(reply);
-        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+    private void onLeases(ResponseCallback callback) {
+        if (listCallers.size() < MAX_WAITING) listCallers.add(callback);
+        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
         if (!listing) listLeases();
     }
 
@@ -533,7 +533,7 @@ public final class Lessor extends AbstractMatchingBehavior<Lessor.Command> {
         return (time.nanoTime() - originNanos) / 1_000_000;
     }
 
-    private static void refuse(Question request, EtcdError refusal) {
-        request.reply().complete(Outcome.failure(refusal));
+    private static void refuse(Request request, EtcdError error) {
+        request.reply().complete(Outcome.failure(error));
     }
 }

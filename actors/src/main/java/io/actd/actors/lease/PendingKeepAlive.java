@@ -6,18 +6,18 @@ import io.actd.actors.api.ResponseCallback;
  * A keep-alive under way.
  *
  * @param headerRevision store revision before the renewal was tried (spec H-2)
- * @param sure whether this member has made sure that it leads and has applied everything committed (spec L-13)
+ * @param confirmed whether this member has made sure that it leads and has applied everything committed (spec L-13)
  */
-record PendingKeepAlive(Lessor.KeepAlive asked, long headerRevision, boolean sure) {
+record PendingKeepAlive(Lessor.KeepAlive request, long headerRevision, boolean confirmed) {
     long leaseId() {
-        return asked.leaseId();
+        return request.leaseId();
     }
 
     ResponseCallback reply() {
-        return asked.reply();
+        return request.reply();
     }
 
-    PendingKeepAlive nowSure() {
-        return new PendingKeepAlive(asked, headerRevision, true);
+    PendingKeepAlive asConfirmed() {
+        return new PendingKeepAlive(request, headerRevision, true);
     }
 }

@@ -45,14 +45,14 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
     private record VersionSet(ServerVersion version, boolean initial, Outcome outcome) implements Command {}
 
     /** Sent by the timer, to go on with unfinished work. */
-    private enum Look implements Command {
+    private enum Tick implements Command {
         INSTANCE
     }
 
-    private static final int LOOKS_PER_ELECTION_TIMEOUT = 4;
+    private static final int TICKS_PER_ELECTION_TIMEOUT = 4;
 
     /** Looks for which a new leader waits for versions that it does not know yet. */
-    private static final int PATIENT_LOOKS = LOOKS_PER_ELECTION_TIMEOUT;
+    private static final int VERSION_WAIT_TICKS = TICKS_PER_ELECTION_TIMEOUT;
 
     private final MemberApi member;
     private final PeerVersions versions;
@@ -62,16 +62,16 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
     private boolean publishing;
     private boolean promoting;
     /** Looks since the last request for promotion. */
-    private int looksAtPromotion;
+    private int ticksSincePromotion;
 
-    private boolean told;
+    private boolean notified;
     private int attempt;
     /** Looks since the last attempt to publish. */
-    private int looksAtAttempt;
+    private int ticksSinceAttempt;
 
     private boolean settingVersion;
     /** Looks since the last change of leader. */
-    private int looks;
+    private int ticks;
 
     private AttributePublisher(
             ActorContext<Command> context,
@@ -86,8 +86,8 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
         this.versions = versions;
         this.config = config;
         this.onPublished = onPublished;
-        timers.startTimerWithFixedDelay(Look.INSTANCE, config.electionTimeout().dividedBy(LOOKS_PER_ELECTION_TIMEOUT));
-        goOn();
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, config.electionTimeout().dividedBy(TICKS_PER_ELECTION_TIMEOUT));
+        advance();
     }
 
     /** @param onPublished run once, or again after a restart; must not block */
@@ -101,48 +101,48 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
             case LeaderChanged changed -> {
-                looks = 0;
-                goOn();
+                ticks = 0;
+                advance();
             }
-            case Look look -> {
-                looks++;
-                if (publishing && ++looksAtAttempt >= LOOKS_PER_ELECTION_TIMEOUT) publishing = false;
-                if (promoting && ++looksAtPromotion >= LOOKS_PER_ELECTION_TIMEOUT) promoting = false;
-                goOn();
+            case Tick tick -> {
+                ticks++;
+                if (publishing && ++ticksSinceAttempt >= TICKS_PER_ELECTION_TIMEOUT) publishing = false;
+                if (promoting && ++ticksSincePromotion >= TICKS_PER_ELECTION_TIMEOUT) promoting = false;
+                advance();
             }
-            case Published answered -> onPublished(answered);
-            case Promoted answered -> {
+            case Published result -> onPublished(result);
+            case Promoted result -> {
                 promoting = false;
-                if (answered.outcome() instanceof Outcome.Success) goOn(); // else at the next look
+                if (result.outcome() instanceof Outcome.Success) advance(); // else at the next look
             }
-            case VersionSet answered -> onVersionSet(answered);
+            case VersionSet result -> onVersionSet(result);
         }
         return this;
     }
 
-    private void goOn() {
+    private void advance() {
         var status = member.status();
         if (!published && !publishing && status.hasLeader()) publish();
         if (published && !settingVersion && status.isLeader()) decideVersion();
-        if (!published || told) return;
+        if (!published || notified) return;
         if (member.state().members().isAutoPromote(member.memberId())) {
             if (!promoting && status.hasLeader()) promote();
         } else {
-            told = true;
+            notified = true;
             onPublished.run();
         }
     }
 
     private void promote() {
         promoting = true;
-        looksAtPromotion = 0;
+        ticksSincePromotion = 0;
         var self = getContext().getSelf();
         member.changeMembers(new MemberChange.Promote(member.memberId()), outcome -> self.tell(new Promoted(outcome)));
     }
 
     private void publish() {
         publishing = true;
-        looksAtAttempt = 0;
+        ticksSinceAttempt = 0;
         int number = ++attempt;
         var attributes = Attributes.newBuilder()
                 .setName(config.self().getName())
@@ -155,16 +155,16 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
         member.propose(withId(request), outcome -> self.tell(new Published(number, outcome)));
     }
 
-    private void onPublished(Published answered) {
+    private void onPublished(Published result) {
         if (published) return;
-        if (answered.outcome() instanceof Outcome.Failure refused) {
-            if (answered.attempt() != attempt) return;
+        if (result.outcome() instanceof Outcome.Failure failure) {
+            if (result.attempt() != attempt) return;
             publishing = false;
             getContext()
                     .getLog()
                     .warn(
                             "failed to publish local member to cluster through raft: {}",
-                            refused.error().text());
+                            failure.error().text());
             return;
         }
         published = true;
@@ -177,12 +177,12 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
                         "local-member-attributes",
                         config.self().getName() + " " + config.self().getClientURLsList())
                 .log("published local member to cluster through raft");
-        goOn();
+        advance();
     }
 
     private void decideVersion() {
         var table = member.state().members();
-        var present = table.version();
+        var current = table.version();
         var known = new ArrayList<@Nullable ServerVersion>();
         for (var one : table.all()) {
             long id = one.getID();
@@ -191,9 +191,9 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
             else known.add(member.connections().isConnected(id) ? versions.of(id) : null);
         }
         // Connected members report their version within half an election timeout; the others may never come.
-        if (present == null && known.contains(null) && looks < PATIENT_LOOKS) return;
-        var decided = ClusterVersionPolicy.of(present, known);
-        if (decided != null) setVersion(decided, present == null);
+        if (current == null && known.contains(null) && ticks < VERSION_WAIT_TICKS) return;
+        var decided = ClusterVersionPolicy.of(current, known);
+        if (decided != null) setVersion(decided, current == null);
     }
 
     private void setVersion(ServerVersion version, boolean initial) {
@@ -206,14 +206,14 @@ final class AttributePublisher extends AbstractMatchingBehavior<AttributePublish
         member.proposeInTerm(term, withId(request), outcome -> self.tell(new VersionSet(version, initial, outcome)));
     }
 
-    private void onVersionSet(VersionSet answered) {
+    private void onVersionSet(VersionSet result) {
         settingVersion = false;
-        if (answered.outcome() instanceof Outcome.Success) {
+        if (result.outcome() instanceof Outcome.Success) {
             getContext()
                     .getLog()
                     .atInfo()
-                    .addKeyValue("cluster-version", answered.version())
-                    .log(answered.initial() ? "set initial cluster version" : "updated cluster version");
+                    .addKeyValue("cluster-version", result.version())
+                    .log(result.initial() ? "set initial cluster version" : "updated cluster version");
         }
     }
 

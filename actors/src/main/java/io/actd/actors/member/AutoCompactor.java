@@ -34,7 +34,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         INSTANCE
     }
 
-    private record Ended(long revision, Outcome outcome) implements Command {}
+    private record Completed(long revision, Outcome outcome) implements Command {}
 
     private static final Duration FIRST_TICK = Duration.ofSeconds(1);
 
@@ -80,7 +80,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
     public Behavior<Command> onMessage(Command message) {
         switch (message) {
             case Tick tick -> onTick();
-            case Ended ended -> onEnded(ended);
+            case Completed ended -> onCompleted(ended);
         }
         return this;
     }
@@ -88,7 +88,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
     private void onTick() {
         long due = schedule.dueAt(member.state().store().revision());
         if (due <= 0 || !member.status().isLeader() || proposed) return;
-        if (due == compactedTo) schedule.ended(true);
+        if (due == compactedTo) schedule.onCompleted(true);
         else propose(due);
     }
 
@@ -106,19 +106,19 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
                 .build();
         var self = getContext().getSelf();
         member.propose(
-                io.actd.persistence.state.Command.of(request), outcome -> self.tell(new Ended(revision, outcome)));
+                io.actd.persistence.state.Command.of(request), outcome -> self.tell(new Completed(revision, outcome)));
     }
 
-    private void onEnded(Ended ended) {
+    private void onCompleted(Completed completed) {
         proposed = false;
         // COMPACTED: the store is compacted as far already.
-        boolean done = ended.outcome() instanceof Outcome.Success
-                || ended.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
-        if (done) compactedTo = ended.revision();
-        schedule.ended(done);
+        boolean done = completed.outcome() instanceof Outcome.Success
+                || completed.outcome().equals(Outcome.failure(EtcdError.COMPACTED));
+        if (done) compactedTo = completed.revision();
+        schedule.onCompleted(done);
         var log = getContext().getLog();
         (done ? log.atInfo() : log.atWarn())
-                .addKeyValue("revision", ended.revision())
+                .addKeyValue("revision", completed.revision())
                 .addKeyValue("took", Duration.ofNanos(clock.nanoTime() - proposedAtNanos))
                 .log("{} auto {} compaction", done ? "completed" : "failed", schedule.mode());
     }
@@ -132,7 +132,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         long dueAt(long storeRevision);
 
         /** The compaction that was due has ended; {@code done} says whether it succeeded. */
-        void ended(boolean done);
+        void onCompleted(boolean done);
 
         String mode();
     }
@@ -152,7 +152,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         }
 
         @Override
-        public void ended(boolean done) {}
+        public void onCompleted(boolean done) {}
 
         @Override
         public String mode() {
@@ -162,7 +162,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
 
     /** Keeps the revisions of one retention period; due every min(retention, 1 h), and after a failure at the next tick. */
     private static final class ByPeriod implements Schedule {
-        private static final Duration LONGEST_PERIOD = Duration.ofHours(1);
+        private static final Duration MAX_PERIOD = Duration.ofHours(1);
         private static final int TICKS_PER_PERIOD = 10;
 
         private final Duration tick;
@@ -174,7 +174,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         private int ticksUntilDue;
 
         ByPeriod(Duration retention) {
-            var period = retention.compareTo(LONGEST_PERIOD) < 0 ? retention : LONGEST_PERIOD;
+            var period = retention.compareTo(MAX_PERIOD) < 0 ? retention : MAX_PERIOD;
             tick = period.dividedBy(TICKS_PER_PERIOD);
             // Rounded up, to keep a little more history rather than less.
             retentionTicks = Math.toIntExact((retention.toNanos() + tick.toNanos() - 1) / tick.toNanos());
@@ -196,7 +196,7 @@ final class AutoCompactor extends AbstractMatchingBehavior<AutoCompactor.Command
         }
 
         @Override
-        public void ended(boolean done) {
+        public void onCompleted(boolean done) {
             ticksUntilDue = done ? TICKS_PER_PERIOD : 0;
         }
 

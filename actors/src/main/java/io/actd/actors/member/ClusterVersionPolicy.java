@@ -16,17 +16,17 @@ final class ClusterVersionPolicy {
     /**
      * The version the cluster is to have from now on; null to leave it as it is.
      *
-     * @param present the present version of the cluster, null if none was decided yet
+     * @param current the present version of the cluster, null if none was decided yet
      * @param members the versions of all members, this one included; null for each that is not known
      */
-    static @Nullable ServerVersion of(@Nullable ServerVersion present, Collection<@Nullable ServerVersion> members) {
+    static @Nullable ServerVersion of(@Nullable ServerVersion current, Collection<@Nullable ServerVersion> members) {
         boolean allKnown = members.stream().allMatch(Objects::nonNull);
-        if (!allKnown) return present == null ? ServerVersion.LOWEST : null;
+        if (!allKnown) return current == null ? ServerVersion.LOWEST : null;
         var lowest = members.stream()
                 .map(Objects::requireNonNull)
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        if (present == null) return lowest;
-        return lowest.major() == present.major() && lowest.compareTo(present) > 0 ? lowest : null;
+        if (current == null) return lowest;
+        return lowest.major() == current.major() && lowest.compareTo(current) > 0 ? lowest : null;
     }
 }

@@ -6,9 +6,9 @@ import com.google.protobuf.Message;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.lease.LeaseListings;
 import io.actd.actors.lease.Lessor;
-import io.actd.actors.peer.PeerMessage.LeaderAnswer;
-import io.actd.actors.peer.PeerMessage.LeaderQuestion;
-import io.actd.actors.peer.PeerMessage.LeaderQuestionKind;
+import io.actd.actors.peer.PeerMessage.LeaderRequest;
+import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
+import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.actors.peer.PeerTransport;
 import io.actd.persistence.environment.Clock;
 import io.actd.protocol.EtcdError;
@@ -38,7 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * promotions (spec L-13, L-16, M-10). If this member leads, it answers them here, those of other members too. Callers need not
  * know the leader: a member that is asked but does not lead says so, and the question goes on to the next leader.
  *
- * <p>Senders: the member's door sends {@link Ask}, {@link PeerMessageRouter} sends {@link Asked} and {@link Answered}, the guardian
+ * <p>Senders: the member's door sends {@link Forward}, {@link PeerMessageRouter} sends {@link PeerRequest} and {@link PeerResponse}, the guardian
  * sends {@link LeaderChanged}.
  *
  * <p>Limits: open questions, beyond which the answer is {@link EtcdError#TOO_MANY_REQUESTS}; each waits for T at the longest.
@@ -53,33 +53,33 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
      *
      * @param request a LeaseKeepAliveRequest, LeaseTimeToLiveRequest or MemberPromoteRequest
      */
-    record Ask(Message request, ResponseCallback reply) implements Command {
+    record Forward(Message request, ResponseCallback reply) implements Command {
         /** Without the keys of a lease, which may be many: this member has them too. */
         private Message forwarded() {
-            return request instanceof LeaseTimeToLiveRequest asked
-                    ? asked.toBuilder().clearKeys().build()
+            return request instanceof LeaseTimeToLiveRequest message
+                    ? message.toBuilder().clearKeys().build()
                     : request;
         }
 
         private boolean wantsKeys() {
-            return request instanceof LeaseTimeToLiveRequest asked && asked.getKeys();
+            return request instanceof LeaseTimeToLiveRequest message && message.getKeys();
         }
 
-        private LeaderQuestionKind kind() {
+        private LeaderRequestKind kind() {
             return switch (request) {
-                case LeaseKeepAliveRequest keepAlive -> LeaderQuestionKind.KEEP_ALIVE;
-                case LeaseTimeToLiveRequest timeToLive -> LeaderQuestionKind.TIME_TO_LIVE;
-                case MemberPromoteRequest promote -> LeaderQuestionKind.PROMOTE;
+                case LeaseKeepAliveRequest keepAlive -> LeaderRequestKind.KEEP_ALIVE;
+                case LeaseTimeToLiveRequest timeToLive -> LeaderRequestKind.TIME_TO_LIVE;
+                case MemberPromoteRequest promote -> LeaderRequestKind.PROMOTE;
                 default -> throw new IllegalArgumentException(request.toString());
             };
         }
     }
 
     /** A question of another member, which takes this one for the leader. */
-    record Asked(LeaderQuestion question) implements Command {}
+    record PeerRequest(LeaderRequest request) implements Command {}
 
     /** The answer of another member. */
-    record Answered(LeaderAnswer answer) implements Command {}
+    record PeerResponse(LeaderResponse response) implements Command {}
 
     /** Another member leads, or none. */
     enum LeaderChanged implements Command {
@@ -87,27 +87,27 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     }
 
     /** This member took itself for the leader, but could not answer as one. */
-    private record Unanswered(Open question) implements Command {}
+    private record Retry(PendingRequest request) implements Command {}
 
     private enum Tick implements Command {
         INSTANCE
     }
 
-    private static final int MAX_OPEN = 10_000;
+    private static final int MAX_PENDING = 10_000;
 
     /** A question on its way. */
-    private static final class Open {
-        final Ask ask;
-        final long askedNanos;
+    private static final class PendingRequest {
+        final Forward forward;
+        final long receivedNanos;
         /** Store revision before anything was tried (spec H-2). */
         final long headerRevision;
 
         long sentTo;
         long sentNanos;
 
-        Open(Ask ask, long askedNanos, long headerRevision) {
-            this.ask = ask;
-            this.askedNanos = askedNanos;
+        PendingRequest(Forward forward, long receivedNanos, long headerRevision) {
+            this.forward = forward;
+            this.receivedNanos = receivedNanos;
             this.headerRevision = headerRevision;
         }
     }
@@ -118,10 +118,10 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     private final LeaseListings listings;
     private final PeerTransport peers;
     private final Clock clock;
-    private final long patienceNanos;
+    private final long resendNanos;
     private final long requestTimeoutNanos;
-    private final Map<Long, Open> open = new HashMap<>();
-    private long lastQuestionId;
+    private final Map<Long, PendingRequest> pending = new HashMap<>();
+    private long lastRequestId;
 
     private LeaderForwarder(
             ActorContext<Command> context,
@@ -138,10 +138,10 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
         this.listings = new LeaseListings(member);
         this.peers = peers;
         this.clock = clock;
-        this.patienceNanos = config.electionTimeout().toNanos();
+        this.resendNanos = config.electionTimeout().toNanos();
         this.requestTimeoutNanos = config.requestTimeout().toNanos();
         // Begins with a new id, so that a late answer to the process before this one matches no question.
-        this.lastQuestionId = member.nextRequestId();
+        this.lastRequestId = member.nextRequestId();
         timers.startTimerWithFixedDelay(Tick.INSTANCE, tick(config));
     }
 
@@ -163,15 +163,15 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     public Behavior<Command> onMessage(Command command) {
         try {
             switch (command) {
-                case Ask ask -> onAsk(ask);
-                case Asked asked -> onAsked(asked.question());
-                case Answered answered -> onAnswered(answered.answer());
-                case Unanswered unanswered -> keep(unanswered.question());
+                case Forward forward -> onForward(forward);
+                case PeerRequest message -> onPeerRequest(message.request());
+                case PeerResponse result -> onPeerResponse(result.response());
+                case Retry retry -> register(retry.request());
                 case LeaderChanged changed -> onLeaderChanged();
                 case Tick tick -> onTick();
             }
         } catch (RuntimeException e) {
-            if (command instanceof Ask ask) ask.reply().complete(Outcome.failure(EtcdError.STOPPED));
+            if (command instanceof Forward forward) forward.reply().complete(Outcome.failure(EtcdError.STOPPED));
             throw e;
         }
         return this;
@@ -180,8 +180,8 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         if (signal instanceof PreRestart || signal instanceof PostStop) {
-            for (var question : open.values()) question.ask.reply().complete(Outcome.failure(EtcdError.STOPPED));
-            open.clear();
+            for (var call : pending.values()) call.forward.reply().complete(Outcome.failure(EtcdError.STOPPED));
+            pending.clear();
             return this;
         }
         return Behaviors.unhandled();
@@ -189,81 +189,82 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     // ---- questions of this member
 
-    private void onAsk(Ask ask) {
-        if (open.size() >= MAX_OPEN) {
-            ask.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+    private void onForward(Forward forward) {
+        if (pending.size() >= MAX_PENDING) {
+            forward.reply().complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
             return;
         }
-        var question = new Open(ask, clock.nanoTime(), member.state().store().revision());
-        send(keep(question), question);
+        var call = new PendingRequest(
+                forward, clock.nanoTime(), member.state().store().revision());
+        send(register(call), call);
     }
 
     /** Keeps a question until it is answered or T is over; returns its new id. */
-    private long keep(Open question) {
-        question.sentTo = 0;
-        open.put(++lastQuestionId, question);
-        return lastQuestionId;
+    private long register(PendingRequest call) {
+        call.sentTo = 0;
+        pending.put(++lastRequestId, call);
+        return lastRequestId;
     }
 
-    private void send(long id, Open question) {
+    private void send(long id, PendingRequest call) {
         long leader = member.status().leader();
         if (leader == 0) return;
         if (leader == member.memberId()) {
-            open.remove(id);
-            answerHere(question.ask.request(), outcome -> answeredHere(question, outcome));
+            pending.remove(id);
+            serveLocally(call.forward.request(), outcome -> onLocalOutcome(call, outcome));
             return;
         }
-        question.sentTo = leader;
-        question.sentNanos = clock.nanoTime();
-        var request = question.ask.forwarded().toByteString();
-        peers.send(new LeaderQuestion(member.memberId(), leader, id, question.ask.kind(), request));
+        call.sentTo = leader;
+        call.sentNanos = clock.nanoTime();
+        var request = call.forward.forwarded().toByteString();
+        peers.send(new LeaderRequest(member.memberId(), leader, id, call.forward.kind(), request));
     }
 
     /** Called on any thread. */
-    private void answeredHere(Open question, Outcome outcome) {
-        var refusal = outcome instanceof Outcome.Failure refused ? refused.error() : null;
-        if (refusal != null && leadershipMoved(refusal) && question.ask.kind() != LeaderQuestionKind.PROMOTE)
-            self.tell(new Unanswered(question));
-        else question.ask.reply().complete(refusal == EtcdError.TIMEOUT ? tooLate() : outcome);
+    private void onLocalOutcome(PendingRequest call, Outcome outcome) {
+        var error = outcome instanceof Outcome.Failure failure ? failure.error() : null;
+        if (error != null && leadershipMoved(error) && call.forward.kind() != LeaderRequestKind.PROMOTE)
+            self.tell(new Retry(call));
+        else call.forward.reply().complete(error == EtcdError.TIMEOUT ? timeoutError() : outcome);
     }
 
-    private Outcome tooLate() {
+    private Outcome timeoutError() {
         return Outcome.failure(member.status().hasLeader() ? EtcdError.TIMEOUT : EtcdError.NO_LEADER);
     }
 
     private void onLeaderChanged() {
         long leader = member.status().leader();
-        for (long id : List.copyOf(open.keySet())) {
-            var question = open.get(id);
-            if (question != null && question.sentTo != leader && maySend(question)) send(id, question);
+        for (long id : List.copyOf(pending.keySet())) {
+            var call = pending.get(id);
+            if (call != null && call.sentTo != leader && maySend(call)) send(id, call);
         }
     }
 
     /** False for a promotion that was sent before: it may have been carried out, and would be refused the second time. */
-    private static boolean maySend(Open question) {
-        return question.sentTo == 0 || question.ask.kind() != LeaderQuestionKind.PROMOTE;
+    private static boolean maySend(PendingRequest call) {
+        return call.sentTo == 0 || call.forward.kind() != LeaderRequestKind.PROMOTE;
     }
 
-    private void onAnswered(LeaderAnswer answer) {
-        var question = open.get(answer.questionId());
-        if (question == null) return; // answered or given up before
-        if (answer.refusal() == null) {
-            open.remove(answer.questionId());
-            var response = response(question, answer.response());
-            if (question.ask.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
-                listings.addCommittedKeys(lease, question.ask.reply());
-            else question.ask.reply().complete(Outcome.success(response));
-        } else if (leadershipMoved(answer.refusal())) {
-            if (answer.from() != question.sentTo) return; // late: another leader was asked meanwhile
-            question.sentTo = 0; // asked again with the next tick, or once another leader is known
+    private void onPeerResponse(LeaderResponse respond) {
+        var call = pending.get(respond.requestId());
+        if (call == null) return; // answered or given up before
+        if (respond.error() == null) {
+            pending.remove(respond.requestId());
+            var response = response(call, respond.response());
+            if (call.forward.wantsKeys() && response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() >= 0)
+                listings.addCommittedKeys(lease, call.forward.reply());
+            else call.forward.reply().complete(Outcome.success(response));
+        } else if (leadershipMoved(respond.error())) {
+            if (respond.from() != call.sentTo) return; // late: another leader was asked meanwhile
+            call.sentTo = 0; // asked again with the next tick, or once another leader is known
         } else {
-            open.remove(answer.questionId());
-            question.ask.reply().complete(Outcome.failure(answer.refusal()));
+            pending.remove(respond.requestId());
+            call.forward.reply().complete(Outcome.failure(respond.error()));
         }
     }
 
-    private static boolean leadershipMoved(EtcdError refusal) {
-        return switch (refusal) {
+    private static boolean leadershipMoved(EtcdError error) {
+        return switch (error) {
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, NOT_PRIMARY_LESSOR, STOPPED -> true;
             default -> false;
         };
@@ -271,25 +272,25 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
 
     private void onTick() {
         long now = clock.nanoTime();
-        for (long id : List.copyOf(open.keySet())) {
-            var question = open.get(id);
-            if (question == null) continue;
-            if (now - question.askedNanos > requestTimeoutNanos) {
-                open.remove(id);
-                question.ask.reply().complete(tooLate());
-            } else if (question.sentTo == 0 || (now - question.sentNanos >= patienceNanos && maySend(question))) {
-                send(id, question);
+        for (long id : List.copyOf(pending.keySet())) {
+            var call = pending.get(id);
+            if (call == null) continue;
+            if (now - call.receivedNanos > requestTimeoutNanos) {
+                pending.remove(id);
+                call.forward.reply().complete(timeoutError());
+            } else if (call.sentTo == 0 || (now - call.sentNanos >= resendNanos && maySend(call))) {
+                send(id, call);
             }
         }
     }
 
     /** The leader's answer, under a header of this member, which answers the client (spec H-1). */
-    private Message response(Open question, ByteString encoded) {
+    private Message response(PendingRequest call, ByteString encoded) {
         try {
-            return switch (question.ask.kind()) {
+            return switch (call.forward.kind()) {
                 case KEEP_ALIVE ->
                     LeaseKeepAliveResponse.parseFrom(encoded).toBuilder()
-                            .setHeader(member.header(question.headerRevision))
+                            .setHeader(member.header(call.headerRevision))
                             .build();
                 case TIME_TO_LIVE ->
                     LeaseTimeToLiveResponse.parseFrom(encoded).toBuilder()
@@ -301,61 +302,57 @@ final class LeaderForwarder extends AbstractMatchingBehavior<LeaderForwarder.Com
                             .build();
             };
         } catch (InvalidProtocolBufferException e) {
-            throw unreadable(question.ask.kind(), e);
+            throw malformed(call.forward.kind(), e);
         }
     }
 
     // ---- questions of others
 
-    private void onAsked(LeaderQuestion question) {
+    private void onPeerRequest(LeaderRequest call) {
         if (!member.status().isLeader()) {
-            answer(question, Outcome.failure(EtcdError.NOT_LEADER));
+            respond(call, Outcome.failure(EtcdError.NOT_LEADER));
             return;
         }
-        answerHere(request(question), outcome -> answer(question, outcome));
+        serveLocally(request(call), outcome -> respond(call, outcome));
     }
 
-    private static Message request(LeaderQuestion question) {
+    private static Message request(LeaderRequest call) {
         try {
-            return switch (question.kind()) {
-                case KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(question.request());
-                case TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(question.request());
-                case PROMOTE -> MemberPromoteRequest.parseFrom(question.request());
+            return switch (call.kind()) {
+                case KEEP_ALIVE -> LeaseKeepAliveRequest.parseFrom(call.request());
+                case TIME_TO_LIVE -> LeaseTimeToLiveRequest.parseFrom(call.request());
+                case PROMOTE -> MemberPromoteRequest.parseFrom(call.request());
             };
         } catch (InvalidProtocolBufferException e) {
-            throw unreadable(question.kind(), e);
+            throw malformed(call.kind(), e);
         }
     }
 
-    private void answer(LeaderQuestion question, Outcome outcome) {
+    private void respond(LeaderRequest call, Outcome outcome) {
         peers.send(
                 switch (outcome) {
-                    case Outcome.Success ok -> answer(question, ok.response().toByteString());
-                    case Outcome.Failure refused ->
-                        new LeaderAnswer(
-                                member.memberId(),
-                                question.from(),
-                                question.questionId(),
-                                ByteString.EMPTY,
-                                refused.error());
+                    case Outcome.Success ok -> respond(call, ok.response().toByteString());
+                    case Outcome.Failure failure ->
+                        new LeaderResponse(
+                                member.memberId(), call.from(), call.requestId(), ByteString.EMPTY, failure.error());
                 });
     }
 
-    private LeaderAnswer answer(LeaderQuestion question, ByteString response) {
-        return new LeaderAnswer(member.memberId(), question.from(), question.questionId(), response, null);
+    private LeaderResponse respond(LeaderRequest call, ByteString response) {
+        return new LeaderResponse(member.memberId(), call.from(), call.requestId(), response, null);
     }
 
-    private void answerHere(Message request, ResponseCallback reply) {
+    private void serveLocally(Message request, ResponseCallback callback) {
         switch (request) {
-            case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), reply));
-            case LeaseTimeToLiveRequest asked ->
-                lessor.tell(new Lessor.TimeToLive(asked.getID(), asked.getKeys(), reply));
-            case MemberPromoteRequest promote -> member.promote(promote.getID(), reply);
+            case LeaseKeepAliveRequest keepAlive -> lessor.tell(new Lessor.KeepAlive(keepAlive.getID(), callback));
+            case LeaseTimeToLiveRequest message ->
+                lessor.tell(new Lessor.TimeToLive(message.getID(), message.getKeys(), callback));
+            case MemberPromoteRequest promote -> member.promote(promote.getID(), callback);
             default -> throw new IllegalArgumentException(request.toString());
         }
     }
 
-    private static IllegalStateException unreadable(LeaderQuestionKind kind, InvalidProtocolBufferException e) {
+    private static IllegalStateException malformed(LeaderRequestKind kind, InvalidProtocolBufferException e) {
         return new IllegalStateException("unreadable: " + kind, e);
     }
 }

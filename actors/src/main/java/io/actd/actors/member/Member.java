@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Member {
     /** Proposals waiting to be applied, beyond which commands are refused (spec OP-90 bounds the rest). */
-    private static final int MAX_PENDING_REPLIES = 65_536;
+    private static final int MAX_PENDING_RESPONSES = 65_536;
 
     /** Ticks for which a removed member waits before it ends: the others may still learn from it what was committed. */
     private static final int FAREWELL_TICKS = 10;
@@ -81,12 +81,12 @@ public final class Member {
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private final MemberConfig config;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final Consumer<MemberApi> onOpened;
     private final CompletableFuture<MemberApi> ready;
     private final PendingResponses pending;
     private final Executor blocking;
-    private final MemberFacade door;
+    private final MemberFacade facade;
     private @Nullable MemberFiles files;
     private final List<ActorRef<Done>> stoppers = new ArrayList<>();
     private ExitReason end = ExitReason.STOPPED;
@@ -99,22 +99,22 @@ public final class Member {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             MemberConfig config,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Consumer<MemberApi> onOpened,
             CompletableFuture<MemberApi> ready) {
         this.context = context;
         this.timers = timers;
         this.config = config;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.onOpened = onOpened;
         this.ready = ready;
         this.blocking = context.getSystem().dispatchers().lookup(StoreFlusher.dispatcher());
-        var environment = parts.environment();
-        this.pending = new PendingResponses(MAX_PENDING_REPLIES, environment.memory());
+        var environment = dependencies.environment();
+        this.pending = new PendingResponses(MAX_PENDING_RESPONSES, environment.memory());
         var connections = new PeerConnections(
                 environment.clock(), config.electionTimeout().multipliedBy(SILENT_ELECTIONS));
         var dispatchers = context.getSystem().dispatchers();
-        this.door = new MemberFacade(config, environment, pending, dispatchers, connections, parts.metrics());
+        this.facade = new MemberFacade(config, environment, pending, dispatchers, connections, dependencies.metrics());
     }
 
     /**
@@ -127,19 +127,19 @@ public final class Member {
      */
     public static Behavior<Command> create(
             MemberConfig config,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             Consumer<MemberApi> onOpened,
             CompletableFuture<MemberApi> ready) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Member(context, timers, config, parts, onOpened, ready).opening()));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new Member(context, timers, config, dependencies, onOpened, ready).opening()));
     }
 
     /**
      * As {@link #create(MemberConfig, MemberDependencies, Consumer, CompletableFuture)}, for callers that only need the ready member.
      */
     public static Behavior<Command> create(
-            MemberConfig config, MemberDependencies parts, CompletableFuture<MemberApi> ready) {
-        return create(config, parts, opened -> {}, ready);
+            MemberConfig config, MemberDependencies dependencies, CompletableFuture<MemberApi> ready) {
+        return create(config, dependencies, opened -> {}, ready);
     }
 
     /** As {@link #create(MemberConfig, MemberDependencies, CompletableFuture)}, for a cluster of one member. */
@@ -161,10 +161,14 @@ public final class Member {
     // ---- starting
 
     private Behavior<Command> opening() {
-        var options = MemberWalOptions.of(config, parts, blocking);
+        var options = MemberWalOptions.of(config, dependencies, blocking);
         var opened = CompletableFuture.supplyAsync(
                 () -> MemberFiles.open(
-                        config, parts.environment(), parts.storage().engine(), options, door::header),
+                        config,
+                        dependencies.environment(),
+                        dependencies.storage().engine(),
+                        options,
+                        facade::header),
                 blocking);
         context.pipeToSelf(opened, (result, failure) -> failure == null ? new Opened(result) : new OpenFailed(failure));
         return Behaviors.receive(Command.class)
@@ -192,23 +196,23 @@ public final class Member {
     private Behavior<Command> start(MemberFiles opened) {
         files = opened;
         WalExtension.get(context.getSystem()).register(opened.wal());
-        door.open(opened.state(), opened.disk());
+        facade.open(opened.state(), opened.disk());
         var self = context.getSelf();
-        var actors = new MemberActors(context, config, parts, opened, door, pending, listener(door, self));
-        goodbye = actors::sayGoodbye;
+        var actors = new MemberActors(context, config, dependencies, opened, facade, pending, listener(facade, self));
+        goodbye = actors::announceLeaving;
         ownPeerUrls = actors::ownPeerUrls;
-        onOpened.accept(door);
+        onOpened.accept(facade);
         for (var stopper : stoppers) self.tell(new Stop(stopper));
         stoppers.clear();
         return running(actors);
     }
 
-    private static MemberActors.Listener listener(MemberFacade door, ActorRef<Command> self) {
+    private static MemberActors.Listener listener(MemberFacade facade, ActorRef<Command> self) {
         return new MemberActors.Listener() {
             @Override
             public void onStatus(RaftStatus status) {
-                var before = door.status();
-                door.publish(status);
+                var before = facade.status();
+                facade.publish(status);
                 if (before.leader() != status.leader() || before.role() != status.role()) {
                     self.tell(new RoleChanged(status));
                 }
@@ -248,7 +252,7 @@ public final class Member {
                     .addKeyValue("local-member-id", hex(config.self().getID()))
                     .log("elected leader {} at term {}", hex(status.leader()), status.term());
         }
-        actors.leaderChanged();
+        actors.onLeaderChanged();
         return Behaviors.same();
     }
 
@@ -256,19 +260,19 @@ public final class Member {
         var self = context.getSelf();
         if (config.corruptionChecks().beforeServing())
             actors.checkStore(consistent -> self.tell(new Compared(consistent)));
-        else ready.complete(door);
+        else ready.complete(facade);
         return Behaviors.same();
     }
 
     /** Spec OP-101. */
     private Behavior<Command> onCompared(boolean consistent) {
         if (consistent) {
-            ready.complete(door);
+            ready.complete(facade);
             return Behaviors.same();
         }
         var reason = new IllegalStateException("found data inconsistency with peers");
         end = ExitReason.FAILED;
-        door.failed(reason);
+        facade.recordFailure(reason);
         ready.completeExceptionally(reason);
         return stopParts();
     }
@@ -295,7 +299,7 @@ public final class Member {
     /** Whether another member has this one's peer URLs, because its disk was taken for lost or its place was given away. */
     private boolean isReplaced() {
         var urls = ownPeerUrls.get();
-        return door.state().members().all().stream()
+        return facade.state().members().all().stream()
                 .anyMatch(other -> other.getPeerURLsList().equals(urls));
     }
 
@@ -304,7 +308,7 @@ public final class Member {
         end = ExitReason.FAILED;
         var reason = new MemberReplacedException();
         context.getLog().error("the member can not go on", reason);
-        door.failed(reason);
+        facade.recordFailure(reason);
         ready.completeExceptionally(reason);
         timers.startSingleTimer(Leave.INSTANCE, config.heartbeat().multipliedBy(FAREWELL_TICKS));
         return Behaviors.same();
@@ -316,12 +320,12 @@ public final class Member {
     }
 
     private Behavior<Command> handOver() {
-        var heir = heir();
-        if (heir.isEmpty()) return stopParts();
+        var transferee = heir();
+        if (transferee.isEmpty()) return stopParts();
         var self = context.getSelf();
-        door.transferLeadership(heir.getAsLong(), outcome -> self.tell(new HandedOver(outcome)));
+        facade.transferLeadership(transferee.getAsLong(), outcome -> self.tell(new HandedOver(outcome)));
         return Behaviors.receive(Command.class)
-                .onMessage(HandedOver.class, handed -> onHandedOver(handed, heir.getAsLong()))
+                .onMessage(HandedOver.class, handed -> onHandedOver(handed, transferee.getAsLong()))
                 .onMessage(Stop.class, this::alsoTell)
                 .onSignal(Terminated.class, this::onTerminated)
                 .onSignal(PostStop.class, this::onPostStop)
@@ -331,34 +335,34 @@ public final class Member {
 
     /** The member that is to lead instead: the voter connected longest (spec OP-62). */
     private OptionalLong heir() {
-        var others = new TreeSet<>(door.state().membership().voters());
+        var others = new TreeSet<>(facade.state().membership().voters());
         others.remove(config.self().getID());
-        var heir = door.connections().longestConnected(others);
+        var transferee = facade.connections().longestConnected(others);
         var log = context.getLog();
         if (others.isEmpty()) {
             log.info("skipped leadership transfer for single voting member cluster");
-        } else if (!door.status().isLeader()) {
+        } else if (!facade.status().isLeader()) {
             log.info("skipped leadership transfer; local server is not leader");
             return OptionalLong.empty();
-        } else if (heir.isEmpty()) {
+        } else if (transferee.isEmpty()) {
             log.warn("leadership transfer failed: no other voter is connected");
         }
-        return heir;
+        return transferee;
     }
 
-    private Behavior<Command> onHandedOver(HandedOver handed, long heir) {
-        if (handed.outcome() instanceof Outcome.Failure refused) {
+    private Behavior<Command> onHandedOver(HandedOver handed, long transferee) {
+        if (handed.outcome() instanceof Outcome.Failure failure) {
             context.getLog()
-                    .warn("leadership transfer failed: {}", refused.error().text());
+                    .warn("leadership transfer failed: {}", failure.error().text());
             // That member stops, too: try another one.
-            if (!door.connections().isConnected(heir)) return handOver();
+            if (!facade.connections().isConnected(transferee)) return handOver();
         }
         return stopParts();
     }
 
     /** The actor system ends without {@link Stop}: no actor writes any more, so the applied state can be flushed. */
     private Behavior<Command> onPostStop(PostStop signal) {
-        door.close();
+        facade.close();
         try {
             if (files != null) files.close();
         } catch (RuntimeException e) {
@@ -366,7 +370,7 @@ public final class Member {
             // The log has everything that could not be flushed.
             context.getLog().error("closing failed", e);
         }
-        door.ended(end);
+        facade.ended(end);
         return Behaviors.same();
     }
 
@@ -374,8 +378,8 @@ public final class Member {
         var cause = signal instanceof ChildFailed failed ? failed.getCause() : null;
         var failure = new IllegalStateException(signal.getRef().path().name() + " ended", cause);
         context.getLog().error("the member can not go on", failure);
-        door.close();
-        door.failed(failure);
+        facade.close();
+        facade.recordFailure(failure);
         end = ExitReason.FAILED;
         ready.completeExceptionally(failure);
         // Pekko would unwatch them in random order, and no simulation could be repeated.
@@ -384,7 +388,7 @@ public final class Member {
     }
 
     private Behavior<Command> stopParts() {
-        door.close();
+        facade.close();
         for (var child : context.getChildren()) context.stop(child);
         return stopping();
     }
@@ -420,7 +424,7 @@ public final class Member {
 
     private Behavior<Command> onClosed(Closed closed) {
         if (closed.failure() != null) context.getLog().error("closing failed", closed.failure());
-        door.ended(end);
+        facade.ended(end);
         tellStoppers();
         return Behaviors.stopped();
     }

@@ -39,7 +39,7 @@ final class MemberActors {
     private static final SnapshotSettings SNAPSHOTS = SnapshotSettings.DEFAULTS;
 
     /** Peers that may be behind at the same time before the messages to them exceed their memory limit. */
-    private static final int PEERS_AT_ONCE = 4;
+    private static final int MAX_LAGGING_PEERS = 4;
 
     /** Tells the guardian about changes. Called on any thread; must not block. */
     interface Listener {
@@ -54,96 +54,100 @@ final class MemberActors {
 
     private final ActorContext<?> context;
     private final MemberConfig config;
-    private final MemberDependencies parts;
+    private final MemberDependencies dependencies;
     private final MemberFiles files;
-    private final MemberFacade door;
+    private final MemberFacade facade;
     private final PendingResponses pending;
     private final PeerIdentity identity;
     private final PeerTransport peers;
-    private final PeerListUpdater roster;
+    private final PeerListUpdater peerList;
     private final ActorRef<WatchHub.Command> watchHub;
     private final ActorRef<LeaderForwarder.Command> forwarder;
     private final ActorRef<Lessor.Command> lessor;
-    private final ActorRef<StoreFlusher.Command> keeper;
+    private final ActorRef<StoreFlusher.Command> flusher;
     private final ActorRef<SnapshotReceiver.Command> receiver;
-    private final ActorRef<WalReader.Read> logReader;
+    private final ActorRef<WalReader.Read> walReader;
     private final ActorRef<AttributePublisher.Command> publisher;
-    private final ActorRef<CorruptionChecker.Command> corruptionWatch;
+    private final ActorRef<CorruptionChecker.Command> corruptionChecker;
 
     /** Starts all actors; afterwards the door can be used. */
     MemberActors(
             ActorContext<?> context,
             MemberConfig config,
-            MemberDependencies parts,
+            MemberDependencies dependencies,
             MemberFiles files,
-            MemberFacade door,
+            MemberFacade facade,
             PendingResponses pending,
             Listener listener) {
         this.context = context;
         this.config = config;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.files = files;
-        this.door = door;
+        this.facade = facade;
         this.pending = pending;
         this.identity =
                 new PeerIdentity(files.disk().incarnation().id(), config.self().getID());
-        var environment = parts.environment();
-        var metrics = parts.metrics();
+        var environment = dependencies.environment();
+        var metrics = dependencies.metrics();
         var versions = new PeerVersions();
-        var routes = new PeerMessageRouter(door.connections(), versions);
-        this.peers = parts.network().open(context, identity, routes);
-        this.roster =
-                new PeerListUpdater(config, files.state().members(), peers, door.connections(), listener::onRemoved);
-        this.watchHub = restarted(WatchHub.create(door, watching(), metrics), "watch-hub");
-        this.lessor = restarted(Lessor.create(door, door, leasing(), environment.clock(), metrics), "lessor");
-        this.forwarder =
-                restarted(LeaderForwarder.create(door, lessor, peers, config, environment.clock()), "forwarder");
-        restarted(AutoCompactor.create(door, config, environment), "auto-compactor");
-        this.keeper = vital(storeKeeper(), "store-keeper", StoreFlusher.dispatcher());
-        this.receiver = vital(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
-        this.logReader = vital(WalReader.create(files.wal()), "log-reader", WalReader.dispatcher());
-        var raftNode = vital(RaftNode.create(nodeParts(listener)), "raft-node", Props.empty());
-        door.attach(new MemberFacade.Rooms(raftNode, watchHub, lessor, keeper, forwarder));
-        this.corruptionWatch = context.spawn(
-                Supervision.restartOnFailure(corruptionWatch(raftNode), environment.failpoints()),
+        var routes = new PeerMessageRouter(facade.connections(), versions);
+        this.peers = dependencies.network().open(context, identity, routes);
+        this.peerList =
+                new PeerListUpdater(config, files.state().members(), peers, facade.connections(), listener::onRemoved);
+        this.watchHub = spawnRestarting(WatchHub.create(facade, watchSettings(), metrics), "watch-hub");
+        this.lessor = spawnRestarting(
+                Lessor.create(facade, facade, lessorSettings(), environment.clock(), metrics), "lessor");
+        this.forwarder = spawnRestarting(
+                LeaderForwarder.create(facade, lessor, peers, config, environment.clock()), "forwarder");
+        spawnRestarting(AutoCompactor.create(facade, config, environment), "auto-compactor");
+        this.flusher = spawnCritical(storeFlusher(), "store-keeper", StoreFlusher.dispatcher());
+        this.receiver = spawnCritical(snapshotReceiver(), "snapshot-receiver", SnapshotReceiver.dispatcher());
+        this.walReader = spawnCritical(WalReader.create(files.wal()), "log-reader", WalReader.dispatcher());
+        var raftNode = spawnCritical(RaftNode.create(raftNodeDependencies(listener)), "raft-node", Props.empty());
+        facade.attach(new MemberFacade.ActorRefs(raftNode, watchHub, lessor, flusher, forwarder));
+        this.corruptionChecker = context.spawn(
+                Supervision.restartOnFailure(corruptionChecker(raftNode), environment.failpoints()),
                 "corruption-watch",
                 CorruptionChecker.dispatcher());
-        routes.attach(new PeerMessageRouter.Rooms(raftNode, forwarder, receiver, corruptionWatch, roster::introduce));
-        var spaceWatch = SpaceMonitor.create(door, config, environment.disk());
+        routes.attach(
+                new PeerMessageRouter.ActorRefs(raftNode, forwarder, receiver, corruptionChecker, peerList::introduce));
+        var spaceMonitor = SpaceMonitor.create(facade, config, environment.disk());
         context.spawn(
-                Supervision.supervise(spaceWatch, environment.failpoints(), SpaceMonitor.ON_FAILURE),
+                Supervision.supervise(spaceMonitor, environment.failpoints(), SpaceMonitor.ON_FAILURE),
                 "space-watch",
                 StoreFlusher.dispatcher());
-        this.publisher =
-                restarted(AttributePublisher.create(door, versions, config, listener::onPublished), "publisher");
+        this.publisher = spawnRestarting(
+                AttributePublisher.create(facade, versions, config, listener::onPublished), "publisher");
         for (var child : context.getChildren()) context.watch(child); // the network's actors, too
     }
 
-    private WatchSettings watching() {
+    private WatchSettings watchSettings() {
         return WatchSettings.of(
                 config.watchProgressInterval(),
                 config.maxRequestBytes(),
-                parts.environment().memory());
+                dependencies.environment().memory());
     }
 
-    private LessorSettings leasing() {
-        return LessorSettings.of(config.electionTimeout(), config.leaseCheckpoints(), config.requestTimeout());
+    private LessorSettings lessorSettings() {
+        return LessorSettings.of(config.electionTimeout(), config.leaseCheckpointInterval(), config.requestTimeout());
     }
 
-    private <T> ActorRef<T> restarted(Behavior<T> behavior, String name) {
+    private <T> ActorRef<T> spawnRestarting(Behavior<T> behavior, String name) {
         return context.spawn(
-                Supervision.restartOnFailure(behavior, parts.environment().failpoints()), name);
+                Supervision.restartOnFailure(
+                        behavior, dependencies.environment().failpoints()),
+                name);
     }
 
-    private <T> ActorRef<T> vital(Behavior<T> behavior, String name, Props props) {
+    private <T> ActorRef<T> spawnCritical(Behavior<T> behavior, String name, Props props) {
         return context.spawn(
-                Supervision.stopOnFailure(behavior, parts.environment().failpoints()), name, props);
+                Supervision.stopOnFailure(behavior, dependencies.environment().failpoints()), name, props);
     }
 
-    private Behavior<StoreFlusher.Command> storeKeeper() {
-        var pace = new StoreFlusher.CompactionPacing(config.compactionBatchRows(), config.compactionPause());
+    private Behavior<StoreFlusher.Command> storeFlusher() {
+        var pace = new StoreFlusher.CompactionPacing(config.compactionBatchLimit(), config.compactionPause());
         var stores = new StoreFlusher.Storage(files.state(), files.stores(), files.storeName());
-        return StoreFlusher.create(stores, pace, parts.environment().clock(), parts.metrics());
+        return StoreFlusher.create(stores, pace, dependencies.environment().clock(), dependencies.metrics());
     }
 
     private Behavior<SnapshotReceiver.Command> snapshotReceiver() {
@@ -152,52 +156,59 @@ final class MemberActors {
                 peers,
                 files.state(),
                 files.stores(),
-                parts.environment(),
+                dependencies.environment(),
                 SNAPSHOTS,
-                parts.metrics().snapshots()));
+                dependencies.metrics().snapshots()));
     }
 
-    private Behavior<CorruptionChecker.Command> corruptionWatch(ActorRef<RaftNode.Command> raftNode) {
-        return CorruptionChecker.create(new CorruptionChecker.Parts(
-                door, door, door, peers, raftNode, receiver, parts.environment().clock(), config.corruptionChecks()));
+    private Behavior<CorruptionChecker.Command> corruptionChecker(ActorRef<RaftNode.Command> raftNode) {
+        return CorruptionChecker.create(new CorruptionChecker.Dependencies(
+                facade,
+                facade,
+                facade,
+                peers,
+                raftNode,
+                receiver,
+                dependencies.environment().clock(),
+                config.corruptionChecks()));
     }
 
-    private RaftNodeDependencies nodeParts(Listener listener) {
+    private RaftNodeDependencies raftNodeDependencies(Listener listener) {
         var state = files.state();
         return new RaftNodeDependencies(
                 raftConfig(),
-                parts.environment(),
+                dependencies.environment(),
                 state,
                 pending,
                 new ReadExecutor(context.getSystem().executionContext()),
                 peers,
-                door.connections(),
+                facade.connections(),
                 ServerVersion.parse(config.serverVersion()),
                 watchHub,
                 lessor,
-                keeper,
+                flusher,
                 receiver,
-                logReader,
+                walReader,
                 new SnapshotSource(
                         state,
                         identity,
                         peers,
-                        parts.environment().clock(),
+                        dependencies.environment().clock(),
                         SNAPSHOTS,
-                        parts.metrics().snapshots()),
+                        dependencies.metrics().snapshots()),
                 listener::onStatus,
-                roster,
+                peerList,
                 config.heartbeat(),
-                config.headStart(),
+                config.initialTickAdvance(),
                 config.requestTimeout(),
                 config.snapshotCount(),
                 config.catchupEntries(),
-                parts.metrics());
+                dependencies.metrics());
     }
 
     private RaftConfig raftConfig() {
         var defaults = RaftConfig.of(identity.memberId());
-        var memory = parts.environment().memory();
+        var memory = dependencies.environment().memory();
         long proposals = memory.of(Budget.PROPOSALS).limitBytes();
         return new RaftConfig(
                 identity.memberId(),
@@ -207,14 +218,14 @@ final class MemberActors {
                 config.preVote(),
                 defaults.checkQuorum(),
                 defaults.maxInflightMessages(),
-                Math.min(defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / PEERS_AT_ONCE),
+                Math.min(defaults.maxInflightBytes(), memory.of(Budget.PEERS).limitBytes() / MAX_LAGGING_PEERS),
                 defaults.maxMessageBytes(),
                 proposals,
                 memory.of(Budget.LOG).limitBytes() + memory.of(Budget.STORE).limitBytes() + proposals);
     }
 
     /** Tells the other members that this one stops; nothing may be sent after it. */
-    void sayGoodbye() {
+    void announceLeaving() {
         for (var other : files.state().members().all()) {
             if (other.getID() != identity.memberId()) {
                 peers.send(new PeerMessage.Leaving(identity.memberId(), other.getID()));
@@ -224,16 +235,16 @@ final class MemberActors {
 
     /** This member's peer URLs in the last membership that had it. */
     List<String> ownPeerUrls() {
-        return roster.ownPeerUrls();
+        return peerList.ownPeerUrls();
     }
 
     /** Compares the store with those of the other members; see {@link CorruptionChecker.CheckBeforeServing}. */
     void checkStore(Consumer<Boolean> whenDone) {
-        corruptionWatch.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
+        corruptionChecker.tell(new CorruptionChecker.CheckBeforeServing(whenDone));
     }
 
     /** Tells the actors that need a leader that another member leads, or none. */
-    void leaderChanged() {
+    void onLeaderChanged() {
         forwarder.tell(LeaderForwarder.LeaderChanged.INSTANCE);
         publisher.tell(AttributePublisher.LeaderChanged.INSTANCE);
     }

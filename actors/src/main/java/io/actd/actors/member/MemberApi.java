@@ -18,7 +18,7 @@ public interface MemberApi extends ProposalApi, ReadApi, LeaseApi, WatchApi, Mem
     DiskIdentity disk();
 
     /** Completed, never exceptionally, when this member has closed its files, with the reason why. */
-    CompletionStage<ExitReason> ended();
+    CompletionStage<ExitReason> whenExited();
 
     /** The failure that ended this member; null if there was none. */
     @Nullable

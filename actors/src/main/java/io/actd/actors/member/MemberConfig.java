@@ -17,15 +17,15 @@ import java.util.List;
  * @param walDir directory of the log
  * @param heartbeat one tick
  * @param electionTimeout a multiple of {@code heartbeat}
- * @param headStart make the first election timeout short if there is no member to wait for (spec operations.md §2.1)
+ * @param initialTickAdvance make the first election timeout short if there is no member to wait for (spec operations.md §2.1)
  * @param snapshotCount applied entries between two snapshot marks
  * @param catchupEntries entries kept for slow followers
  * @param quotaBytes effective space quota, 0 or less: none
  * @param diskReserveBytes free space of the disks of store and log below which this member raises NOSPACE; 0: none
  * @param maxRequestBytes largest replicated command
  * @param watchProgressInterval period of progress notes (spec W-21)
- * @param leaseCheckpoints how often the remaining life of long leases is replicated (spec L-7); 0: never
- * @param compactionBatchRows rows removed per batch
+ * @param leaseCheckpointInterval how often the remaining life of long leases is replicated (spec L-7); 0: never
+ * @param compactionBatchLimit rows removed per batch
  * @param compactionPause pause between batches
  * @param autoCompaction when to compact automatically
  * @param reconfiguration how members may be changed
@@ -43,15 +43,15 @@ public record MemberConfig(
         Duration heartbeat,
         Duration electionTimeout,
         boolean preVote,
-        boolean headStart,
+        boolean initialTickAdvance,
         long snapshotCount,
         long catchupEntries,
         long quotaBytes,
         long diskReserveBytes,
         int maxRequestBytes,
         Duration watchProgressInterval,
-        Duration leaseCheckpoints,
-        int compactionBatchRows,
+        Duration leaseCheckpointInterval,
+        int compactionBatchLimit,
         Duration compactionPause,
         AutoCompaction autoCompaction,
         Reconfiguration reconfiguration,
@@ -60,7 +60,7 @@ public record MemberConfig(
     /** How a member begins. */
     public enum Start {
         /** With the other initial members, all with the same first entries in their logs (spec FM-20). */
-        FOUND,
+        BOOTSTRAP,
         /** In a running cluster that has added it, with an empty log, which the leader fills (spec OP-35). */
         JOIN,
         /** After a disaster: keep the data, forget every other member (spec OP-52). Without a log the same as FOUND. */

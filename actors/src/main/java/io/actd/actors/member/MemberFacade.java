@@ -46,14 +46,14 @@ final class MemberFacade implements MemberApi {
     private static final int MAX_WAITING_READS = 65_536;
 
     /** Memory that a membership change takes until it is answered, approximately. */
-    private static final int ORDER_BYTES = 1024;
+    private static final int CONTROL_REQUEST_BYTES = 1024;
 
     /** The actors behind the door. They need the door themselves, so they are attached after they were created. */
-    record Rooms(
+    record ActorRefs(
             ActorRef<RaftNode.Command> raftNode,
             ActorRef<WatchHub.Command> watchHub,
             ActorRef<Lessor.Command> lessor,
-            ActorRef<StoreFlusher.Command> keeper,
+            ActorRef<StoreFlusher.Command> flusher,
             ActorRef<LeaderForwarder.Command> forwarder) {}
 
     private final long memberId;
@@ -68,12 +68,12 @@ final class MemberFacade implements MemberApi {
     private final MemberMetrics metrics;
     private final @Nullable ReconfigurationChecks checks;
     private final int maxLearners;
-    private final CompletableFuture<ExitReason> ended = new CompletableFuture<>();
+    private final CompletableFuture<ExitReason> exited = new CompletableFuture<>();
     private final AtomicInteger waitingReads = new AtomicInteger();
     private volatile RaftStatus status = RaftStatus.STARTING;
     private volatile @Nullable DiskIdentity disk;
     private volatile @Nullable StateMachine state;
-    private volatile @Nullable Rooms rooms;
+    private volatile @Nullable ActorRefs actors;
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
@@ -105,8 +105,8 @@ final class MemberFacade implements MemberApi {
     }
 
     /** The actors exist; clients may come. */
-    void attach(Rooms all) {
-        rooms = all;
+    void attach(ActorRefs all) {
+        actors = all;
     }
 
     void publish(RaftStatus now) {
@@ -119,17 +119,17 @@ final class MemberFacade implements MemberApi {
         pending.rejectAll(EtcdError.STOPPED);
     }
 
-    void failed(Throwable why) {
-        failure = why;
+    void recordFailure(Throwable reason) {
+        failure = reason;
     }
 
-    /** The files are closed: completes {@link #ended()}. The first reason counts. */
-    void ended(ExitReason why) {
-        ended.complete(why);
+    /** The files are closed: completes {@link #whenExited()}. The first reason counts. */
+    void ended(ExitReason reason) {
+        exited.complete(reason);
     }
 
-    private Rooms rooms() {
-        return Objects.requireNonNull(rooms, "the member is not open yet");
+    private ActorRefs actors() {
+        return Objects.requireNonNull(actors, "the member is not open yet");
     }
 
     @Override
@@ -138,94 +138,98 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public void propose(Command command, ResponseCallback reply) {
-        hand(command, reply, new RaftNode.Propose(command), command);
+    public void propose(Command command, ResponseCallback callback) {
+        submit(command, callback, new RaftNode.Propose(command), command);
     }
 
     @Override
-    public void proposeInTerm(long term, Command command, ResponseCallback reply) {
-        hand(command, reply, new RaftNode.ProposeInTerm(term, command), null);
+    public void proposeInTerm(long term, Command command, ResponseCallback callback) {
+        submit(command, callback, new RaftNode.ProposeInTerm(term, command), null);
     }
 
-    /** @param again the command, null if only this attempt may bring it into the log */
-    private void hand(Command command, ResponseCallback reply, RaftNode.Command proposal, @Nullable Command again) {
+    /** @param retryable the command, null if only this attempt may bring it into the log */
+    private void submit(
+            Command command, ResponseCallback callback, RaftNode.Command proposal, @Nullable Command retryable) {
         if (closed) {
-            reply.complete(Outcome.failure(EtcdError.STOPPED));
+            callback.complete(Outcome.failure(EtcdError.STOPPED));
             return;
         }
         boolean admitted = status.commitIndex() - state().appliedIndex() <= MAX_BACKLOG
-                && pending.add(command.requestId(), reply, clock.nanoTime(), command.heldBytes(), again);
-        if (admitted) hand(proposal);
-        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+                && pending.add(command.requestId(), callback, clock.nanoTime(), command.heldBytes(), retryable);
+        if (admitted) submit(proposal);
+        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
     }
 
-    private void hand(RaftNode.Command command) {
-        rooms().raftNode().tell(command);
+    private void submit(RaftNode.Command command) {
+        actors().raftNode().tell(command);
         // Closed meanwhile: no actor would answer a request added since then.
         if (closed) pending.rejectAll(EtcdError.STOPPED);
     }
 
     @Override
-    public void changeMembers(MemberChange change, ResponseCallback reply) {
+    public void changeMembers(MemberChange change, ResponseCallback callback) {
         // Only the leader checks and decides a promotion (spec M-10).
         if (change instanceof MemberChange.Promote promote)
-            ask(MemberPromoteRequest.newBuilder().setID(promote.memberId()), reply);
-        else changeHere(change, reply);
+            forward(MemberPromoteRequest.newBuilder().setID(promote.memberId()), callback);
+        else proposeChange(change, callback);
     }
 
     /** Promotes a learner; only the leader may do this. */
-    void promote(long learner, ResponseCallback reply) {
-        changeHere(new MemberChange.Promote(learner), outcome -> {
+    void promote(long learner, ResponseCallback callback) {
+        proposeChange(new MemberChange.Promote(learner), outcome -> {
             switch (outcome) {
                 case Outcome.Success ok -> metrics.learnerPromoted();
-                case Outcome.Failure refused ->
-                    metrics.learnerNotPromoted(refused.error().text());
+                case Outcome.Failure failure ->
+                    metrics.learnerNotPromoted(failure.error().text());
             }
-            reply.complete(outcome);
+            callback.complete(outcome);
         });
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback reply) {
-        ask(LeaseKeepAliveRequest.newBuilder().setID(leaseId), reply);
+    public void keepAlive(long leaseId, ResponseCallback callback) {
+        forward(LeaseKeepAliveRequest.newBuilder().setID(leaseId), callback);
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
-        ask(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(keys), reply);
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
+        forward(LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(keys), callback);
     }
 
     @Override
-    public void leases(ResponseCallback reply) {
-        rooms().lessor().tell(new Lessor.Leases(reply));
+    public void leases(ResponseCallback callback) {
+        actors().lessor().tell(new Lessor.ListLeases(callback));
     }
 
-    private void ask(Message.Builder request, ResponseCallback reply) {
-        rooms().forwarder().tell(new LeaderForwarder.Ask(request.build(), reply));
+    private void forward(Message.Builder request, ResponseCallback callback) {
+        actors().forwarder().tell(new LeaderForwarder.Forward(request.build(), callback));
     }
 
-    private void changeHere(MemberChange change, ResponseCallback reply) {
-        var refusal =
+    private void proposeChange(MemberChange change, ResponseCallback callback) {
+        var error =
                 checks == null ? null : checks.check(change, state().members().all());
-        if (refusal != null) reply.complete(Outcome.failure(refusal));
-        else order(reply, requestId -> new RaftNode.ChangeMembers(limited(change), requestId));
+        if (error != null) callback.complete(Outcome.failure(error));
+        else
+            submitControlRequest(
+                    callback, requestId -> new RaftNode.ChangeMembers(withLearnerLimit(change), requestId));
     }
 
-    private MemberChange limited(MemberChange change) {
+    private MemberChange withLearnerLimit(MemberChange change) {
         return change instanceof MemberChange.Add add ? new MemberChange.Add(add.member(), maxLearners) : change;
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback reply) {
-        order(reply, requestId -> new RaftNode.TransferLeadership(to, requestId));
+    public void transferLeadership(long to, ResponseCallback callback) {
+        submitControlRequest(callback, requestId -> new RaftNode.TransferLeadership(to, requestId));
     }
 
     /** Hands over a rare request that is no command: the limit of the backlog does not apply, that of pending replies does. */
-    private void order(ResponseCallback reply, LongFunction<RaftNode.Command> command) {
+    private void submitControlRequest(ResponseCallback callback, LongFunction<RaftNode.Command> command) {
         long requestId = nextRequestId();
-        if (closed) reply.complete(Outcome.failure(EtcdError.STOPPED));
-        else if (pending.add(requestId, reply, clock.nanoTime(), ORDER_BYTES)) hand(command.apply(requestId));
-        else reply.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
+        if (closed) callback.complete(Outcome.failure(EtcdError.STOPPED));
+        else if (pending.add(requestId, callback, clock.nanoTime(), CONTROL_REQUEST_BYTES))
+            submit(command.apply(requestId));
+        else callback.complete(Outcome.failure(EtcdError.TOO_MANY_REQUESTS));
     }
 
     @Override
@@ -236,7 +240,7 @@ final class MemberFacade implements MemberApi {
             waitingReads.decrementAndGet();
             task.reject(EtcdError.TOO_MANY_REQUESTS);
         } else {
-            rooms().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
+            actors().raftNode().tell(new RaftNode.Read(new AdmittedRead(task), clock.nanoTime()));
         }
     }
 
@@ -255,9 +259,9 @@ final class MemberFacade implements MemberApi {
         }
 
         @Override
-        public void reject(EtcdError refusal) {
+        public void reject(EtcdError error) {
             waitingReads.decrementAndGet();
-            task.reject(refusal);
+            task.reject(error);
         }
     }
 
@@ -282,8 +286,8 @@ final class MemberFacade implements MemberApi {
     }
 
     @Override
-    public CompletionStage<ExitReason> ended() {
-        return ended.minimalCompletionStage();
+    public CompletionStage<ExitReason> whenExited() {
+        return exited.minimalCompletionStage();
     }
 
     @Override
@@ -318,7 +322,7 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public ActorRef<WatchHub.Command> watchHub() {
-        return rooms().watchHub();
+        return actors().watchHub();
     }
 
     @Override
@@ -338,11 +342,11 @@ final class MemberFacade implements MemberApi {
 
     @Override
     public void afterCompaction(Runnable whenDone) {
-        rooms().keeper().tell(new StoreFlusher.AfterCompaction(whenDone));
+        actors().flusher().tell(new StoreFlusher.AfterCompaction(whenDone));
     }
 
     @Override
     public void afterFlush(Runnable whenDone) {
-        rooms().keeper().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
+        actors().flusher().tell(new StoreFlusher.AfterFlush(state().appliedIndex(), whenDone));
     }
 }

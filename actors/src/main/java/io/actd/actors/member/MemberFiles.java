@@ -57,8 +57,9 @@ record MemberFiles(DiskIdentity disk, Wal wal, StateMachine state, StoreDirector
             backend = store.backend();
             var state =
                     load(config, environment, backend, headers, wal.recovered().lastIndex());
-            long mark = wal.recovered().snapshot().index();
-            Invariant.check(mark <= state.appliedIndex(), "store-reaches-log-start", mark, state.appliedIndex());
+            long metadata = wal.recovered().snapshot().index();
+            Invariant.check(
+                    metadata <= state.appliedIndex(), "store-reaches-log-start", metadata, state.appliedIndex());
             if (restart && config.start() == MemberConfig.Start.FORCE_NEW_CLUSTER) {
                 // New history first: if the process ends here, the other members are ignored and the next start
                 // continues.

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 final class MemberWalOptions {
     private MemberWalOptions() {}
 
-    static WalOptions of(MemberConfig config, MemberDependencies parts, Executor background) {
+    static WalOptions of(MemberConfig config, MemberDependencies dependencies, Executor background) {
         return WalOptions.DEFAULTS
-                .withSegmentBytes(parts.storage().walSegmentBytes())
+                .withSegmentBytes(dependencies.storage().walSegmentBytes())
                 .withMaxWals(config.maxWals())
                 .withBackground(background)
-                .withMetrics(reportingTo(parts.metrics()));
+                .withMetrics(reportingTo(dependencies.metrics()));
     }
 
     private static WalMetrics reportingTo(MemberMetrics metrics) {

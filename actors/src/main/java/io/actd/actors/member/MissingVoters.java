@@ -13,10 +13,10 @@ public final class MissingVoters {
         var missing = new ArrayList<String>();
         for (long voter : membership.voters()) {
             if (voter == member.memberId() || member.connections().isConnected(voter)) continue;
-            var its = member.state().members().find(voter);
-            if (its == null) continue;
-            var name = its.getName().isEmpty() ? Long.toHexString(voter) : its.getName();
-            missing.add(name + "=" + String.join(",", its.getPeerURLsList()));
+            var peer = member.state().members().find(voter);
+            if (peer == null) continue;
+            var name = peer.getName().isEmpty() ? Long.toHexString(voter) : peer.getName();
+            missing.add(name + "=" + String.join(",", peer.getPeerURLsList()));
         }
         boolean enough = membership.voters().size() - missing.size() >= membership.quorum();
         return enough ? List.of() : missing;

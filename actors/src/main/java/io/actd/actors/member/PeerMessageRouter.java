@@ -24,7 +24,7 @@ final class PeerMessageRouter implements PeerListener {
      * @param corruption checks the store
      * @param introductions gets the addresses that senders give for themselves; must not block
      */
-    record Rooms(
+    record ActorRefs(
             ActorRef<RaftNode.Command> raftNode,
             ActorRef<LeaderForwarder.Command> forwarder,
             ActorRef<SnapshotReceiver.Command> receiver,
@@ -33,53 +33,54 @@ final class PeerMessageRouter implements PeerListener {
 
     private final PeerConnections connections;
     private final PeerVersions versions;
-    private volatile @Nullable Rooms rooms;
+    private volatile @Nullable ActorRefs actors;
 
     PeerMessageRouter(PeerConnections connections, PeerVersions versions) {
         this.versions = versions;
         this.connections = connections;
     }
 
-    void attach(Rooms all) {
-        rooms = all;
+    void attach(ActorRefs all) {
+        actors = all;
     }
 
     @Override
-    public void received(PeerMessage message) {
+    public void onMessage(PeerMessage message) {
         connections.recordMessage(message.from());
-        var to = rooms;
+        var to = actors;
         if (to == null) return;
         switch (message) {
             case PeerMessage.Raft raft -> to.raftNode().tell(new RaftNode.Receive(raft.message()));
-            case PeerMessage.LeaderQuestion question -> to.forwarder().tell(new LeaderForwarder.Asked(question));
-            case PeerMessage.LeaderAnswer answer -> to.forwarder().tell(new LeaderForwarder.Answered(answer));
+            case PeerMessage.LeaderRequest request -> to.forwarder().tell(new LeaderForwarder.PeerRequest(request));
+            case PeerMessage.LeaderResponse response -> to.forwarder().tell(new LeaderForwarder.PeerResponse(response));
             case PeerMessage.Leaving leaving -> {
                 connections.recordShutdown(leaving.from());
-                versions.left(leaving.from());
+                versions.forget(leaving.from());
                 to.raftNode().tell(new RaftNode.PeerLeft(leaving.from()));
             }
-            case PeerMessage.Refused refused -> to.raftNode().tell(new RaftNode.ProposalsRejected(refused));
-            case PeerMessage.Repeated repeated -> to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
+            case PeerMessage.ProposalsRejected failure -> to.raftNode().tell(new RaftNode.ProposalsRejected(failure));
+            case PeerMessage.RepeatedProposal repeated ->
+                to.raftNode().tell(new RaftNode.ProposalResent(repeated.proposal()));
             case PeerMessage.Alive alive -> {
-                versions.heard(alive.from(), alive.version());
+                versions.record(alive.from(), alive.version());
                 if (!alive.peerUrls().isEmpty())
                     to.introductions().accept(new PeerAddress(alive.from(), alive.peerUrls()));
             }
-            case PeerMessage.StoreCheck check -> to.corruption().tell(new CorruptionChecker.Heard(check));
+            case PeerMessage.CorruptionCheck check -> to.corruption().tell(new CorruptionChecker.FromPeer(check));
             case PeerMessage.SnapshotChunk chunk -> to.receiver().tell(new SnapshotReceiver.Chunk(chunk));
             case PeerMessage.SnapshotAck ack -> to.raftNode().tell(new RaftNode.SnapshotAcknowledged(ack));
         }
     }
 
     @Override
-    public void lost(long peer) {
-        var to = rooms;
+    public void onUnreachable(long peer) {
+        var to = actors;
         if (to != null) to.raftNode().tell(new RaftNode.PeerUnreachable(peer));
     }
 
     @Override
-    public void unsent(PeerMessage message) {
-        var to = rooms;
+    public void onUnsent(PeerMessage message) {
+        var to = actors;
         if (to != null && message instanceof PeerMessage.Raft(Message.ForwardedProposal proposal))
             to.raftNode().tell(new RaftNode.ProposalUnsent(proposal));
     }

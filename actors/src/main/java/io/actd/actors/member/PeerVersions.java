@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 final class PeerVersions {
     private final ConcurrentHashMap<Long, ServerVersion> byPeer = new ConcurrentHashMap<>();
 
-    void heard(long peer, @Nullable ServerVersion version) {
+    void record(long peer, @Nullable ServerVersion version) {
         if (version != null) byPeer.put(peer, version);
     }
 
     /** Forgets the version of a peer that stops: it may come back with another one. */
-    void left(long peer) {
+    void forget(long peer) {
         byPeer.remove(peer);
     }
 

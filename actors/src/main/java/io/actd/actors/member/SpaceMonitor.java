@@ -29,12 +29,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> {
     sealed interface Command {}
 
-    private enum Look implements Command {
+    private enum Tick implements Command {
         INSTANCE
     }
 
     /** The proposal was answered or refused. If there is still no alarm, the next look tries again. */
-    private enum Answered implements Command {
+    private enum AlarmProposed implements Command {
         INSTANCE
     }
 
@@ -42,7 +42,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** LevelDB ends the member if it can not write its tables, which take up to half of this. */
-    private static final long LEAST_RESERVE_BYTES = 128L << 20;
+    private static final long MIN_RESERVE_BYTES = 128L << 20;
 
     /** Restarts after ever longer pauses, because a failing file system need not be asked all the time. */
     static final SupervisorStrategy ON_FAILURE =
@@ -52,7 +52,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
     private final Disk disk;
     private final List<Path> directories;
     private final long reserveBytes;
-    private boolean isShort;
+    private boolean lowOnSpace;
     private boolean raising;
 
     private SpaceMonitor(
@@ -66,8 +66,8 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
         this.member = member;
         this.disk = disk;
         this.directories = config.diskReserveBytes() > 0 ? List.of(config.dataDir(), config.walDir()) : List.of();
-        this.reserveBytes = Math.max(config.diskReserveBytes(), LEAST_RESERVE_BYTES);
-        timers.startTimerWithFixedDelay(Look.INSTANCE, INTERVAL);
+        this.reserveBytes = Math.max(config.diskReserveBytes(), MIN_RESERVE_BYTES);
+        timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
     }
 
     static Behavior<Command> create(MemberApi member, MemberConfig config, Disk disk) {
@@ -78,27 +78,27 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
     @Override
     public Behavior<Command> onMessage(Command command) {
         switch (command) {
-            case Look look -> onLook();
-            case Answered answered -> raising = false;
+            case Tick tick -> onTick();
+            case AlarmProposed result -> raising = false;
         }
         return this;
     }
 
-    private void onLook() {
-        boolean wasShort = isShort;
-        isShort = false;
+    private void onTick() {
+        boolean wasLow = lowOnSpace;
+        lowOnSpace = false;
         for (var directory : directories) {
             long usable = usableBytes(directory);
             if (usable >= reserveBytes) continue;
-            isShort = true;
-            if (!wasShort) logShort(directory, usable);
+            lowOnSpace = true;
+            if (!wasLow) logLowSpace(directory, usable);
         }
-        if (wasShort && !isShort) {
+        if (wasLow && !lowOnSpace) {
             getContext().getLog().info("there is space again; writes are back once the NOSPACE alarm is disarmed");
         }
         var state = member.memory().of(Budget.STATE);
         boolean heapFull = state.usedBytes() > state.limitBytes();
-        if ((isShort || heapFull) && !raising && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
+        if ((lowOnSpace || heapFull) && !raising && member.status().hasLeader() && !NoSpaceAlarm.isRaised(member)) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
             raise();
         }
@@ -112,7 +112,7 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
         }
     }
 
-    private void logShort(Path directory, long usable) {
+    private void logLowSpace(Path directory, long usable) {
         getContext()
                 .getLog()
                 .atWarn()
@@ -125,6 +125,6 @@ final class SpaceMonitor extends AbstractMatchingBehavior<SpaceMonitor.Command> 
     private void raise() {
         raising = true;
         var self = getContext().getSelf();
-        member.propose(NoSpaceAlarm.of(member, member), outcome -> self.tell(Answered.INSTANCE));
+        member.propose(NoSpaceAlarm.of(member, member), outcome -> self.tell(AlarmProposed.INSTANCE));
     }
 }

@@ -28,10 +28,10 @@ final class WalBootstrap {
         var metadata = new WalMetadata(config.self().getID(), config.clusterId());
         return config.start() == MemberConfig.Start.JOIN
                 ? Wal.create(environment, config.walDir(), metadata, options)
-                : Wal.create(environment, config.walDir(), metadata, options, founding(config));
+                : Wal.create(environment, config.walDir(), metadata, options, initialEntries(config));
     }
 
-    private static WalBatch founding(MemberConfig config) {
+    private static WalBatch initialEntries(MemberConfig config) {
         var entries = new ArrayList<Entry>();
         for (var member : config.initialMembers()) {
             var payload = Payload.of(ConfChanges.bootstrap(member));

@@ -2,8 +2,8 @@ package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.actd.actors.peer.PeerMessage.LeaderQuestion;
-import io.actd.actors.peer.PeerMessage.LeaderQuestionKind;
+import io.actd.actors.peer.PeerMessage.LeaderRequest;
+import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.protocol.peer.PeerProto;
@@ -30,8 +30,9 @@ final class MessageCodec {
         var out = Envelope.newBuilder();
         switch (message) {
             case PeerMessage.Raft raft -> encode(raft.message(), out);
-            case PeerMessage.Repeated m -> out.setTerm(m.proposal().term()).setRepeatedProposal(encode(m.proposal()));
-            case PeerMessage.Refused m ->
+            case PeerMessage.RepeatedProposal m ->
+                out.setTerm(m.proposal().term()).setRepeatedProposal(encode(m.proposal()));
+            case PeerMessage.ProposalsRejected m ->
                 out.setTerm(m.term())
                         .setProposalsRejected(
                                 PeerProto.ProposalsRejected.newBuilder().addAllRequestIds(m.requestIds()));
@@ -48,31 +49,31 @@ final class MessageCodec {
                         .setNextSeq(m.nextSeq())
                         .setComplete(m.complete())
                         .setError(m.failure()));
-            case LeaderQuestion m -> out.setLeaderRequest(encode(m));
-            case PeerMessage.LeaderAnswer m -> {
+            case LeaderRequest m -> out.setLeaderRequest(encode(m));
+            case PeerMessage.LeaderResponse m -> {
                 var response =
-                        out.getLeaderResponseBuilder().setId(m.questionId()).setResponse(m.response());
-                if (m.refusal() != null) response.setError(m.refusal().number());
+                        out.getLeaderResponseBuilder().setId(m.requestId()).setResponse(m.response());
+                if (m.error() != null) response.setError(m.error().number());
             }
             case PeerMessage.Alive m -> {
                 var alive = out.getAliveBuilder().addAllPeerUrls(m.peerUrls());
                 if (m.version() != null) alive.setVersion(m.version().toString());
             }
             case PeerMessage.Leaving m -> out.setLeaving(EMPTY);
-            case PeerMessage.HashWanted m ->
+            case PeerMessage.HashRequest m ->
                 out.setHashRequest(PeerProto.HashRequest.newBuilder()
                         .setRevision(m.revision())
                         .setCompactedRevision(m.compactedRevision())
-                        .setUrgent(m.soon()));
-            case PeerMessage.StoreHash m -> {
+                        .setUrgent(m.urgent()));
+            case PeerMessage.HashResponse m -> {
                 var response = out.getHashResponseBuilder()
                         .setRevision(m.revision())
                         .setCompactedRevision(m.compactedRevision());
                 if (m.known()) response.setHash(m.hash());
             }
-            case PeerMessage.StoreDiffers m ->
+            case PeerMessage.HashMismatch m ->
                 out.setHashMismatch(PeerProto.HashMismatch.newBuilder().setRevision(m.revision()));
-            case PeerMessage.StoreWanted m -> out.setSnapshotRequest(EMPTY);
+            case PeerMessage.SnapshotRequest m -> out.setSnapshotRequest(EMPTY);
         }
         return out.build();
     }
@@ -133,12 +134,12 @@ final class MessageCodec {
         return out;
     }
 
-    private static PeerProto.LeaderRequest.Builder encode(LeaderQuestion question) {
-        var out = PeerProto.LeaderRequest.newBuilder().setId(question.questionId());
-        return switch (question.kind()) {
-            case KEEP_ALIVE -> out.setLeaseKeepAlive(question.request());
-            case TIME_TO_LIVE -> out.setLeaseTimeToLive(question.request());
-            case PROMOTE -> out.setMemberPromote(question.request());
+    private static PeerProto.LeaderRequest.Builder encode(LeaderRequest request) {
+        var out = PeerProto.LeaderRequest.newBuilder().setId(request.requestId());
+        return switch (request.kind()) {
+            case KEEP_ALIVE -> out.setLeaseKeepAlive(request.request());
+            case TIME_TO_LIVE -> out.setLeaseTimeToLive(request.request());
+            case PROMOTE -> out.setMemberPromote(request.request());
         };
     }
 
@@ -146,12 +147,12 @@ final class MessageCodec {
         return PeerProto.EntryId.newBuilder().setTerm(id.term()).setIndex(id.index());
     }
 
-    private static PeerProto.SnapshotMetadata.Builder encode(SnapshotMetadata mark) {
+    private static PeerProto.SnapshotMetadata.Builder encode(SnapshotMetadata metadata) {
         return PeerProto.SnapshotMetadata.newBuilder()
-                .setIndex(mark.index())
-                .setTerm(mark.term())
-                .addAllVoters(mark.membership().voters())
-                .addAllLearners(mark.membership().learners());
+                .setIndex(metadata.index())
+                .setTerm(metadata.term())
+                .addAllVoters(metadata.membership().voters())
+                .addAllLearners(metadata.membership().learners());
     }
 
     /** @throws IllegalArgumentException if the message is invalid, or of a kind that this version does not know */
@@ -190,9 +191,10 @@ final class MessageCodec {
                 var m = in.getReadIndexReply();
                 yield raft(new Message.ReadIndexResponse(from, to, term, m.getReadId(), m.getReadIndex()));
             }
-            case REPEATED_PROPOSAL -> new PeerMessage.Repeated(decode(in.getRepeatedProposal(), from, to, term));
+            case REPEATED_PROPOSAL ->
+                new PeerMessage.RepeatedProposal(decode(in.getRepeatedProposal(), from, to, term));
             case PROPOSALS_REJECTED ->
-                new PeerMessage.Refused(
+                new PeerMessage.ProposalsRejected(
                         from, to, term, in.getProposalsRejected().getRequestIdsList());
             case SNAPSHOT_CHUNK -> {
                 var m = in.getSnapshotChunk();
@@ -207,7 +209,7 @@ final class MessageCodec {
             case LEADER_REQUEST -> decode(in.getLeaderRequest(), from, to);
             case LEADER_RESPONSE -> {
                 var m = in.getLeaderResponse();
-                yield new PeerMessage.LeaderAnswer(
+                yield new PeerMessage.LeaderResponse(
                         from, to, m.getId(), m.getResponse(), m.hasError() ? EtcdError.of(m.getError()) : null);
             }
             case ALIVE -> {
@@ -218,16 +220,16 @@ final class MessageCodec {
             case LEAVING -> new PeerMessage.Leaving(from, to);
             case HASH_REQUEST -> {
                 var m = in.getHashRequest();
-                yield new PeerMessage.HashWanted(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
+                yield new PeerMessage.HashRequest(from, to, m.getRevision(), m.getCompactedRevision(), m.getUrgent());
             }
             case HASH_RESPONSE -> {
                 var m = in.getHashResponse();
-                yield new PeerMessage.StoreHash(
+                yield new PeerMessage.HashResponse(
                         from, to, m.getRevision(), m.getCompactedRevision(), m.hasHash(), m.getHash());
             }
             case HASH_MISMATCH ->
-                new PeerMessage.StoreDiffers(from, to, in.getHashMismatch().getRevision());
-            case SNAPSHOT_REQUEST -> new PeerMessage.StoreWanted(from, to);
+                new PeerMessage.HashMismatch(from, to, in.getHashMismatch().getRevision());
+            case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(from, to);
             case BODY_NOT_SET -> throw new IllegalArgumentException("unknown message type");
         };
     }
@@ -254,14 +256,14 @@ final class MessageCodec {
         return new Message.ForwardedProposal(from, to, term, type(in.getConfChange()), payloads);
     }
 
-    private static LeaderQuestion decode(PeerProto.LeaderRequest in, long from, long to) {
+    private static LeaderRequest decode(PeerProto.LeaderRequest in, long from, long to) {
         return switch (in.getRequestCase()) {
             case LEASE_KEEP_ALIVE ->
-                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.KEEP_ALIVE, in.getLeaseKeepAlive());
+                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.KEEP_ALIVE, in.getLeaseKeepAlive());
             case LEASE_TIME_TO_LIVE ->
-                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.TIME_TO_LIVE, in.getLeaseTimeToLive());
+                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.TIME_TO_LIVE, in.getLeaseTimeToLive());
             case MEMBER_PROMOTE ->
-                new LeaderQuestion(from, to, in.getId(), LeaderQuestionKind.PROMOTE, in.getMemberPromote());
+                new LeaderRequest(from, to, in.getId(), LeaderRequestKind.PROMOTE, in.getMemberPromote());
             case REQUEST_NOT_SET -> throw new IllegalArgumentException("unknown request type");
         };
     }

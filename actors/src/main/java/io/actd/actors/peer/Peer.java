@@ -59,7 +59,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         CompletableFuture<PeerConnection> dial(long memberId, PeerUrl url, ChannelType type);
 
         /** The actor now sends to this process. */
-        void connected(Hello process);
+        void onConnected(Hello process);
     }
 
     /** An attempt to dial, which may have succeeded. */
@@ -123,7 +123,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     /** Splits a long batch of forwarded proposals; the leader accepts or rejects each proposal separately. */
     static List<PeerMessage> split(PeerMessage message) {
         if (!(message instanceof PeerMessage.Raft(Message.ForwardedProposal batch))
-                || PeerMessage.Repeated.isPossible(batch.payloads())) {
+                || PeerMessage.RepeatedProposal.fitsOneMessage(batch.payloads())) {
             return List.of(message);
         }
         List<Payload> all = batch.payloads();
@@ -139,9 +139,9 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         var envelope = MessageCodec.encode(message);
         var channel = message instanceof PeerMessage.SnapshotChunk ? pipeline : stream;
         if (envelope.getSerializedSize() > FrameDecoder.MAX_MESSAGE_BYTES) {
-            dropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
+            reportDropped("it is longer than " + FrameDecoder.MAX_MESSAGE_BYTES + " bytes");
         } else if (!channel.offer(message, envelope)) {
-            unsent(message, "the sending buffer is full");
+            reportUnsent(message, "the sending buffer is full");
         }
     }
 
@@ -187,7 +187,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
         redial(type);
         if (type == ChannelType.STREAM) stream.failed();
         channel(type).flush();
-        channel(type).drain(message -> unsent(message, error));
+        channel(type).drain(message -> reportUnsent(message, error));
     }
 
     private void add(PeerConnection connection) {
@@ -202,7 +202,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
                     .atInfo()
                     .addKeyValue("remote-peer-id", Long.toHexString(id))
                     .log("established TCP streaming connection with remote peer");
-            connector.connected(connection.remote);
+            connector.onConnected(connection.remote);
         }
         channel.add(connection);
         var self = getContext().getSelf();
@@ -219,7 +219,7 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
 
     private void remove(PeerConnection connection) {
         if (!channel(connection.type).remove(connection)) return;
-        peers.listener().lost(id);
+        peers.listener().onUnreachable(id);
         if (connection.type != ChannelType.STREAM) return;
         stream.failed();
         if (!stream.connections().isEmpty()) return;
@@ -236,22 +236,22 @@ final class Peer extends AbstractMatchingBehavior<Peer.Command> {
     }
 
     private void onStop(CompletableFuture<Void> stopped) {
-        stream.drain(peers.listener()::unsent);
-        pipeline.drain(peers.listener()::unsent);
+        stream.drain(peers.listener()::onUnsent);
+        pipeline.drain(peers.listener()::onUnsent);
         attempts.values().forEach(attempt -> attempt.abort("stopped"));
         stopped.complete(null);
     }
 
-    private void unsent(PeerMessage message, String reason) {
-        dropped(reason);
-        peers.listener().unsent(message);
+    private void reportUnsent(PeerMessage message, String reason) {
+        reportDropped(reason);
+        peers.listener().onUnsent(message);
         long now = peers.nanoTime();
         if (now - lostReportedNanos < LOST_REPORT_INTERVAL_NANOS) return;
         lostReportedNanos = now;
-        peers.listener().lost(id);
+        peers.listener().onUnreachable(id);
     }
 
-    private void dropped(String reason) {
+    private void reportDropped(String reason) {
         peers.metrics().sendFailed(id);
         var member = Long.toHexString(id);
         peers.log().warn("to " + member, "dropped a message to member " + member + ": " + reason);

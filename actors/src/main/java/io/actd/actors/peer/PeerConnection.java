@@ -113,9 +113,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             var message = MessageCodec.decode(
                     envelope, remote.getMemberId(), peers.self().memberId());
             peers.metrics().received(remote.getMemberId(), frame.readableBytes());
-            peers.listener().received(message);
+            peers.listener().onMessage(message);
         } catch (InvalidProtocolBufferException | RuntimeException e) {
-            dropped(e);
+            reportDropped(e);
         }
     }
 
@@ -133,11 +133,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof DecoderException && isOpen()) dropped(cause);
+        if (cause instanceof DecoderException && isOpen()) reportDropped(cause);
         close(PeerIo.describe(cause));
     }
 
-    private void dropped(Throwable cause) {
+    private void reportDropped(Throwable cause) {
         var sender = Long.toHexString(remote.getMemberId());
         peers.metrics().receiveFailed(remote.getMemberId());
         peers.log().warn("from " + sender, "dropped a message of member " + sender + ": " + PeerIo.describe(cause));

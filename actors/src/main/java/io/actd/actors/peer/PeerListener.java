@@ -6,14 +6,14 @@ package io.actd.actors.peer;
  */
 public interface PeerListener {
     /** A message arrived; its cluster, receiver and checksum are right. */
-    void received(PeerMessage message);
+    void onMessage(PeerMessage message);
 
     /**
      * A message to this peer was certainly lost, or the peer is known to be unreachable. Called at most a few times per
      * second and peer. Messages may be lost without this call.
      */
-    void lost(long peer);
+    void onUnreachable(long peer);
 
     /** This message never left the process. Messages that were in a socket when a connection broke are not reported. */
-    default void unsent(PeerMessage message) {}
+    default void onUnsent(PeerMessage message) {}
 }

@@ -31,9 +31,9 @@ public sealed interface PeerMessage {
     }
 
     /** Proposals that were passed on to the leader before and seem lost. The leader must not take them twice. */
-    record Repeated(Message.ForwardedProposal proposal) implements PeerMessage {
+    record RepeatedProposal(Message.ForwardedProposal proposal) implements PeerMessage {
         /** True if the payloads fit into one message. Only then do they arrive all together or not at all. */
-        public static boolean isPossible(List<Payload> payloads) {
+        public static boolean fitsOneMessage(List<Payload> payloads) {
             long bytes = 0;
             for (var payload : payloads) bytes += payload.bytes().length + Integer.BYTES;
             return payloads.size() == 1 || bytes <= MAX_FORWARDED_BYTES;
@@ -109,8 +109,8 @@ public sealed interface PeerMessage {
      *
      * @param term the term in which they were passed on
      */
-    record Refused(long from, long to, long term, List<Long> requestIds) implements PeerMessage {
-        public Refused {
+    record ProposalsRejected(long from, long to, long term, List<Long> requestIds) implements PeerMessage {
+        public ProposalsRejected {
             requestIds = List.copyOf(requestIds);
         }
     }
@@ -118,14 +118,14 @@ public sealed interface PeerMessage {
     /**
      * A request that only the leader can answer.
      *
-     * @param questionId unique among the sender's, also across restarts
-     * @param request encoded, see {@link LeaderQuestionKind}
+     * @param requestId unique among the sender's, also across restarts
+     * @param request encoded, see {@link LeaderRequestKind}
      */
-    record LeaderQuestion(long from, long to, long questionId, LeaderQuestionKind kind, ByteString request)
+    record LeaderRequest(long from, long to, long requestId, LeaderRequestKind kind, ByteString request)
             implements PeerMessage {}
 
-    /** The kinds of {@link LeaderQuestion}. */
-    enum LeaderQuestionKind {
+    /** The kinds of {@link LeaderRequest}. */
+    enum LeaderRequestKind {
         /** A {@code LeaseKeepAliveRequest}, answered with a {@code LeaseKeepAliveResponse}. */
         KEEP_ALIVE,
         /** A {@code LeaseTimeToLiveRequest}, answered with a {@code LeaseTimeToLiveResponse}. */
@@ -135,41 +135,42 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The leader's answer to a {@link LeaderQuestion}.
+     * The leader's answer to a {@link LeaderRequest}.
      *
      * @param response encoded, empty if refused
-     * @param refusal null if answered
+     * @param error null if answered
      */
-    record LeaderAnswer(
+    record LeaderResponse(
             long from,
             long to,
-            long questionId,
+            long requestId,
             ByteString response,
-            @Nullable EtcdError refusal) implements PeerMessage {}
+            @Nullable EtcdError error) implements PeerMessage {}
 
     /** Messages by which members find a corrupt store and replace it. */
-    sealed interface StoreCheck extends PeerMessage {}
+    sealed interface CorruptionCheck extends PeerMessage {}
 
     /**
      * Asks for the hash of the receiver's store.
      *
      * @param revision the revision at which the hash is taken
      * @param compactedRevision of the sender's store, -1 if none: only stores compacted alike have the same hash
-     * @param soon the sender serves no clients until it has the answer
+     * @param urgent the sender serves no clients until it has the answer
      */
-    record HashWanted(long from, long to, long revision, long compactedRevision, boolean soon) implements StoreCheck {}
+    record HashRequest(long from, long to, long revision, long compactedRevision, boolean urgent)
+            implements CorruptionCheck {}
 
     /**
-     * Answers {@link HashWanted}.
+     * Answers {@link HashRequest}.
      *
      * @param known false if the sender of this answer can not give the hash any more
      */
-    record StoreHash(long from, long to, long revision, long compactedRevision, boolean known, int hash)
-            implements StoreCheck {}
+    record HashResponse(long from, long to, long revision, long compactedRevision, boolean known, int hash)
+            implements CorruptionCheck {}
 
     /** A majority of the members agrees on the hash at that revision, but the receiver's hash differs. */
-    record StoreDiffers(long from, long to, long revision) implements StoreCheck {}
+    record HashMismatch(long from, long to, long revision) implements CorruptionCheck {}
 
     /** The sender's store is corrupt: it needs the leader's store. */
-    record StoreWanted(long from, long to) implements StoreCheck {}
+    record SnapshotRequest(long from, long to) implements CorruptionCheck {}
 }

@@ -23,5 +23,5 @@ public interface PeerMetrics {
     default void reachable(long peer, boolean yes) {}
 
     /** This member is no peer any more: forget whether it is reachable. */
-    default void peerGone(long peer) {}
+    default void peerRemoved(long peer) {}
 }

@@ -16,5 +16,5 @@ public interface PeerNetwork {
     PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener);
 
     /** For the only member of a cluster. */
-    PeerNetwork NONE = (guardian, self, listener) -> PeerTransport.NOBODY;
+    PeerNetwork NONE = (guardian, self, listener) -> PeerTransport.NONE;
 }

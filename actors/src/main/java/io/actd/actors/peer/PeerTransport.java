@@ -24,10 +24,10 @@ public interface PeerTransport {
      * member has not applied yet. It may be the leader by now, and this member must answer it to get the log that names
      * it. Holds until the next call of {@link #members}.
      */
-    void introduce(PeerAddress stranger);
+    void introduce(PeerAddress member);
 
     /** For the only member of a cluster: drops every message. */
-    PeerTransport NOBODY = new PeerTransport() {
+    PeerTransport NONE = new PeerTransport() {
         @Override
         public void send(PeerMessage message) {}
 
@@ -35,6 +35,6 @@ public interface PeerTransport {
         public void members(Collection<PeerAddress> members) {}
 
         @Override
-        public void introduce(PeerAddress stranger) {}
+        public void introduce(PeerAddress member) {}
     };
 }

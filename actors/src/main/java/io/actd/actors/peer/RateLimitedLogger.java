@@ -11,12 +11,12 @@ import org.slf4j.Logger;
  * Remembers the last {@value #MAX_SUBJECTS} subjects. Safe for any thread.
  */
 final class RateLimitedLogger {
-    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MAX_SUBJECTS = 64;
 
     private static final class Subject {
-        private long writtenNanos;
-        private long notWritten;
+        private long loggedNanos;
+        private long suppressed;
     }
 
     private final Logger log;
@@ -32,8 +32,8 @@ final class RateLimitedLogger {
     synchronized void warn(String subject, String text) {
         long now = clock.nanoTime();
         var known = subjects.get(subject);
-        if (known != null && now - known.writtenNanos < PAUSE_NANOS) {
-            known.notWritten++;
+        if (known != null && now - known.loggedNanos < INTERVAL_NANOS) {
+            known.suppressed++;
             return;
         }
         if (known == null) {
@@ -42,9 +42,9 @@ final class RateLimitedLogger {
             if (subjects.size() > MAX_SUBJECTS)
                 subjects.remove(subjects.keySet().iterator().next());
         }
-        if (known.notWritten == 0) log.warn(text);
-        else log.warn("{} (and {} times since the last line)", text, known.notWritten);
-        known.writtenNanos = now;
-        known.notWritten = 0;
+        if (known.suppressed == 0) log.warn(text);
+        else log.warn("{} (and {} times since the last line)", text, known.suppressed);
+        known.loggedNanos = now;
+        known.suppressed = 0;
     }
 }

@@ -27,7 +27,7 @@ public record Reachability(boolean joined, List<Peer> peers) {
     public record Peer(long memberId, String address, String state, boolean reachable) {}
 
     /** Whether that member is seen and reachable. */
-    public boolean reaches(long memberId) {
+    public boolean isReachable(long memberId) {
         for (var peer : peers) if (peer.memberId() == memberId) return peer.reachable();
         return false;
     }

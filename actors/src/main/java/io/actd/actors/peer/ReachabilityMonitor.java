@@ -56,7 +56,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private final long selfId;
     private final TimerScheduler<Command> timers;
     private final Cluster cluster;
-    private final Consumer<Reachability> onSight;
+    private final Consumer<Reachability> onChange;
     private final PeerListener listener;
     private final PeerMetrics metrics;
     private final Duration forgetAfter;
@@ -66,20 +66,20 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
     private Collection<PeerAddress> members = List.of();
     private final Map<Long, String> announced = new HashMap<>();
     private List<Address> seeds = List.of();
-    private Reachability sight = Reachability.NONE;
+    private Reachability reachability = Reachability.NONE;
 
     private ReachabilityMonitor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             long selfId,
-            Consumer<Reachability> onSight,
+            Consumer<Reachability> onChange,
             PeerListener listener,
             PeerMetrics metrics) {
         super(context);
         context.setLoggerName(ReachabilityMonitor.class); // with timers the logger would get another name
         this.selfId = selfId;
         this.timers = timers;
-        this.onSight = onSight;
+        this.onChange = onChange;
         this.listener = listener;
         this.metrics = metrics;
         this.forgetAfter = context.getSystem().settings().config().getDuration("actd.peer.forget-removed-after");
@@ -101,11 +101,11 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                                 event -> new Quarantined(event.remoteAddress().address()))));
     }
 
-    /** @param onSight called with each new view of the cluster, on the actor's thread */
+    /** @param onChange called with each new view of the cluster, on the actor's thread */
     static Behavior<Command> create(
-            long selfId, Consumer<Reachability> onSight, PeerListener listener, PeerMetrics metrics) {
+            long selfId, Consumer<Reachability> onChange, PeerListener listener, PeerMetrics metrics) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new ReachabilityMonitor(context, timers, selfId, onSight, listener, metrics)));
+                timers -> new ReachabilityMonitor(context, timers, selfId, onChange, listener, metrics)));
     }
 
     @Override
@@ -153,7 +153,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         }
         peers = addresses;
         var current = ids().stream().map(peers::get).distinct().toList();
-        if (!sight.joined() && !current.isEmpty() && !current.equals(seeds)) {
+        if (!reachability.joined() && !current.isEmpty() && !current.equals(seeds)) {
             seeds = current;
             cluster.manager().tell(new JoinSeedNodes(seeds));
         }
@@ -188,9 +188,9 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
         }
     }
 
-    private void considerForgetting(UniqueAddress away) {
-        if (!peers.isEmpty() && !peers.containsValue(away.address()) && !timers.isTimerActive(away)) {
-            timers.startSingleTimer(away, new Forget(away), forgetAfter);
+    private void considerForgetting(UniqueAddress node) {
+        if (!peers.isEmpty() && !peers.containsValue(node.address()) && !timers.isTimerActive(node)) {
+            timers.startSingleTimer(node, new Forget(node), forgetAfter);
         }
     }
 
@@ -213,11 +213,11 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
             var state = member == null ? "Absent" : member.status().toString();
             list.add(new Reachability.Peer(id, address.toString(), state, reachable));
         }
-        var before = sight;
-        sight = new Reachability(seen.containsKey(self), list);
-        onSight.accept(sight);
-        for (var peer : before.peers()) if (!peers.containsKey(peer.memberId())) metrics.peerGone(peer.memberId());
-        for (var peer : list) if (peer.reachable() != before.reaches(peer.memberId())) tell(peer);
+        var before = reachability;
+        reachability = new Reachability(seen.containsKey(self), list);
+        onChange.accept(reachability);
+        for (var peer : before.peers()) if (!peers.containsKey(peer.memberId())) metrics.peerRemoved(peer.memberId());
+        for (var peer : list) if (peer.reachable() != before.isReachable(peer.memberId())) report(peer);
     }
 
     /** The node at that address. If the Pekko cluster knows several, one that is not down. */
@@ -228,7 +228,7 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                 .orElse(null);
     }
 
-    private void tell(Reachability.Peer peer) {
+    private void report(Reachability.Peer peer) {
         getContext()
                 .getLog()
                 .info(
@@ -237,6 +237,6 @@ final class ReachabilityMonitor extends AbstractMatchingBehavior<ReachabilityMon
                         peer.address(),
                         peer.reachable() ? "reachable" : "unreachable");
         metrics.reachable(peer.memberId(), peer.reachable());
-        if (!peer.reachable()) listener.lost(peer.memberId());
+        if (!peer.reachable()) listener.onUnreachable(peer.memberId());
     }
 }

@@ -38,27 +38,27 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     private final PeerMetrics metrics;
     private final Environment environment;
     private final TlsProvider tls;
-    private final Consumer<List<String>> onOtherHistory;
+    private final Consumer<List<String>> onOtherIncarnation;
     private final RateLimitedLogger log;
-    private final long incarnation;
+    private final long processId;
     private final PeerIo io = new PeerIo();
     private final Dialer dialer;
-    private volatile Reachability sight = Reachability.NONE;
+    private volatile Reachability reachability = Reachability.NONE;
     /** Null until the network is {@link #open}. */
     private volatile @Nullable TcpTransport transport;
 
     /**
-     * @param onOtherHistory gets the peer URLs of each member that is rejected because it belongs to another history, a few times
+     * @param onOtherIncarnation gets the peer URLs of each member that is rejected because it belongs to another history, a few times
      *     per second; must not block
      */
     public TcpNetwork(
-            PeerMetrics metrics, Environment environment, TlsProvider tls, Consumer<List<String>> onOtherHistory) {
+            PeerMetrics metrics, Environment environment, TlsProvider tls, Consumer<List<String>> onOtherIncarnation) {
         this.metrics = metrics;
         this.environment = environment;
         this.tls = tls;
-        this.onOtherHistory = onOtherHistory;
+        this.onOtherIncarnation = onOtherIncarnation;
         this.log = new RateLimitedLogger(LoggerFactory.getLogger(TcpNetwork.class), environment.clock());
-        this.incarnation = environment.random().nextLong();
+        this.processId = environment.random().nextLong();
         this.dialer = new Dialer(io, tls);
     }
 
@@ -84,7 +84,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                 case QUESTION ->
                     directory
                             .apply(request.getQuestion())
-                            .thenAccept(answer -> respond(channel, response().setAnswer(answer)));
+                            .thenAccept(response -> respond(channel, response().setAnswer(response)));
                 case PURPOSE_NOT_SET -> respond(channel, response());
             }
         });
@@ -107,7 +107,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
         }
         var sender = request.getSender();
         if (sender.getHistoryId() != open.hello().getHistoryId() && request.getType() == ChannelType.STREAM) {
-            onOtherHistory.accept(sender.getPeerUrlsList());
+            onOtherIncarnation.accept(sender.getPeerUrlsList());
         }
         var error = check(request, open.hello());
         if (error == null) {
@@ -167,7 +167,7 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
                     return other.getMemberId() != 0
                             && other.getMemberId() == self.getMemberId()
                             && other.getHistoryId() == self.getHistoryId()
-                            && other.getIncarnation() != incarnation;
+                            && other.getIncarnation() != processId;
                 });
     }
 
@@ -185,23 +185,24 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     public PeerTransport open(ActorContext<?> guardian, PeerIdentity self, PeerListener listener) {
         var system = guardian.getSystem();
         var config = system.settings().config();
-        ActorRef<ReachabilityMonitor.Command> clusterView = PeerConfig.hasCluster(config)
+        ActorRef<ReachabilityMonitor.Command> reachabilityMonitor = PeerConfig.hasCluster(config)
                 ? guardian.spawn(
                         Supervision.resumeOnFailure(
-                                ReachabilityMonitor.create(self.memberId(), seen -> sight = seen, listener, metrics),
+                                ReachabilityMonitor.create(
+                                        self.memberId(), seen -> reachability = seen, listener, metrics),
                                 environment.failpoints()),
                         "cluster-view")
                 : system.ignoreRef();
         var hello = Hello.newBuilder()
                 .setHistoryId(self.clusterId())
                 .setMemberId(self.memberId())
-                .setIncarnation(incarnation)
+                .setIncarnation(processId)
                 .setArteryUrl(PeerConfig.arteryUrl(config))
                 .build();
         // A longer message would not fit into the heap when it is decoded, logged and applied.
         long inboundBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, 2L * FrameDecoder.MAX_MESSAGE_BYTES);
         var context = new PeerContext(self, listener, metrics, environment, log, new Semaphore((int) inboundBytes));
-        var opened = new TcpTransport(hello, context, system, dialer, clusterView);
+        var opened = new TcpTransport(hello, context, system, dialer, reachabilityMonitor);
         CoordinatedShutdown.get(system)
                 .addTask(SHUTDOWN_PHASE, "peers", () -> opened.stop().thenApply(stopped -> Done.getInstance()));
         transport = opened;
@@ -209,8 +210,8 @@ public final class TcpNetwork implements PeerNetwork, AutoCloseable {
     }
 
     /** The other members as the Pekko cluster sees them now. */
-    public Reachability sight() {
-        return sight;
+    public Reachability reachability() {
+        return reachability;
     }
 
     /** Closes all sockets and stops the network's threads. Call it after the actor system has terminated. Blocks. */

@@ -35,7 +35,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
     private final PeerContext context;
     private final ActorSystem<?> system;
     private final Dialer dialer;
-    private final ActorRef<ReachabilityMonitor.Command> clusterView;
+    private final ActorRef<ReachabilityMonitor.Command> reachabilityMonitor;
     /** Changed with the lock on {@code this} held, like all that follows. */
     private final Map<Long, ActorRef<Peer.Command>> peers = new ConcurrentHashMap<>();
 
@@ -49,12 +49,12 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
             PeerContext context,
             ActorSystem<?> system,
             Dialer dialer,
-            ActorRef<ReachabilityMonitor.Command> clusterView) {
+            ActorRef<ReachabilityMonitor.Command> reachabilityMonitor) {
         this.hello = hello;
         this.context = context;
         this.system = system;
         this.dialer = dialer;
-        this.clusterView = clusterView;
+        this.reachabilityMonitor = reachabilityMonitor;
     }
 
     Hello hello() {
@@ -89,12 +89,12 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
             else peer.tell(new Peer.SetUrls(PeerUrl.parseAll(member.peerUrls())));
         }
         removed.forEach(this::stop);
-        clusterView.tell(new ReachabilityMonitor.Members(members));
+        reachabilityMonitor.tell(new ReachabilityMonitor.Members(members));
     }
 
     @Override
-    public synchronized void introduce(PeerAddress stranger) {
-        if (!peers.containsKey(stranger.memberId()) && peers.size() < MAX_PEERS) spawn(stranger);
+    public synchronized void introduce(PeerAddress member) {
+        if (!peers.containsKey(member.memberId()) && peers.size() < MAX_PEERS) spawn(member);
     }
 
     /** A system actor, so that it outlives the member's actors and sends their last messages. */
@@ -164,7 +164,7 @@ final class TcpTransport implements PeerTransport, Peer.Connector {
     }
 
     @Override
-    public void connected(Hello process) {
-        clusterView.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
+    public void onConnected(Hello process) {
+        reachabilityMonitor.tell(new ReachabilityMonitor.Announced(process.getMemberId(), process.getArteryUrl()));
     }
 }

@@ -162,7 +162,7 @@ final class EffectExecutor {
             case RaftNode.CommitNotificationDue due -> news.sendDue();
             case RaftNode.Tick tick -> onTick();
             case RaftNode.PeerUnreachable lost -> feed(new Event.PeerUnreachable(lost.peer()));
-            case RaftNode.ProposalsRejected(PeerMessage.Refused by) -> onRefused(by);
+            case RaftNode.ProposalsRejected(PeerMessage.ProposalsRejected by) -> onRefused(by);
             case RaftNode.ProposalUnsent(Message.ForwardedProposal proposal) ->
                 passedOn.reclaim(proposal).forEach(batcher::defer);
             case RaftNode.ProposalResent(Message.ForwardedProposal proposal) -> {
@@ -224,7 +224,7 @@ final class EffectExecutor {
         news.send(message);
     }
 
-    private void sayAgain(PeerMessage.Repeated proposal) {
+    private void sayAgain(PeerMessage.RepeatedProposal proposal) {
         if (dependencies.state().members().allows(Feature.PROPOSALS_REPEATED))
             dependencies.peers().send(proposal);
     }
@@ -241,7 +241,9 @@ final class EffectExecutor {
         long self = dependencies.raft().self();
         if (dropped.from() != self && dropped.reason() == Effect.DropReason.LOG_FULL) {
             var ids = dropped.payloads().stream().map(Command::requestIdOf).toList();
-            dependencies.peers().send(new PeerMessage.Refused(self, dropped.from(), raft().currentTerm(), ids));
+            dependencies
+                    .peers()
+                    .send(new PeerMessage.ProposalsRejected(self, dropped.from(), raft().currentTerm(), ids));
             return;
         }
         for (Payload payload : dropped.payloads()) {
@@ -251,7 +253,7 @@ final class EffectExecutor {
         }
     }
 
-    private void onRefused(PeerMessage.Refused by) {
+    private void onRefused(PeerMessage.ProposalsRejected by) {
         for (long requestId : by.requestIds()) {
             if (!dependencies.pending().isProposedIn(by.term(), requestId))
                 continue; // it is on its way to a later leader

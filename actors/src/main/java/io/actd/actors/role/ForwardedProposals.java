@@ -2,7 +2,7 @@ package io.actd.actors.role;
 
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
-import io.actd.actors.peer.PeerMessage.Repeated;
+import io.actd.actors.peer.PeerMessage.RepeatedProposal;
 import io.actd.persistence.state.Command;
 import io.actd.raft.Entry;
 import io.actd.raft.Message.ForwardedProposal;
@@ -46,12 +46,12 @@ final class ForwardedProposals {
 
     private final long self;
     private final PendingResponses pending;
-    private final Consumer<Repeated> network;
+    private final Consumer<RepeatedProposal> network;
     private final Deque<Batch> batches = new ArrayDeque<>();
     /** When a batch was last seen done. */
     private long lastCompletionNanos;
 
-    ForwardedProposals(long self, PendingResponses pending, Consumer<Repeated> network) {
+    ForwardedProposals(long self, PendingResponses pending, Consumer<RepeatedProposal> network) {
         this.self = self;
         this.pending = pending;
         this.network = network;
@@ -59,7 +59,7 @@ final class ForwardedProposals {
 
     /** This batch is on its way to the leader. */
     void onSent(ForwardedProposal proposal, long nowNanos) {
-        if (proposal.type() == Entry.Type.NORMAL && Repeated.isPossible(proposal.payloads()))
+        if (proposal.type() == Entry.Type.NORMAL && RepeatedProposal.fitsOneMessage(proposal.payloads()))
             batches.addLast(new Batch(proposal, nowNanos));
     }
 
@@ -110,6 +110,7 @@ final class ForwardedProposals {
         batch.sentNanos = nowNanos;
         batch.resent = true;
         List<Payload> payloads = List.copyOf(commands);
-        network.accept(new Repeated(new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, payloads)));
+        network.accept(
+                new RepeatedProposal(new ForwardedProposal(self, batch.to, batch.term, Entry.Type.NORMAL, payloads)));
     }
 }

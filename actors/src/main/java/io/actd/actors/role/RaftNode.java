@@ -67,7 +67,7 @@ public final class RaftNode extends RoleBehavior {
     public record ProposalUnsent(Message.ForwardedProposal proposal) implements Shared {}
 
     /** The leader had no room for proposals that this member passed on to it. */
-    public record ProposalsRejected(PeerMessage.Refused rejection) implements Shared {}
+    public record ProposalsRejected(PeerMessage.ProposalsRejected rejection) implements Shared {}
 
     /** That peer stops, in good order. */
     public record PeerLeft(long peer) implements Shared {}

@@ -10,12 +10,12 @@ import java.util.List;
  * Reads one page of history for several watches of a stream that are about equally far behind. Immutable. It blocks, so
  * it runs on a thread for blocking work.
  *
- * @param parts the watches, and from which revision each must read
+ * @param cursors the watches, and from which revision each must read
  * @param maxBytes heap for the events of all parts together, previous pairs included
  */
-record HistoryScan(List<Part> parts, int maxRevisions, long maxBytes) {
+record HistoryScan(List<Cursor> cursors, int maxRevisions, long maxBytes) {
     /** @param from lowest revision whose events the watch still needs */
-    record Part(WatchSpec spec, long from) {}
+    record Cursor(WatchSpec spec, long from) {}
 
     /**
      * The events found.
@@ -37,38 +37,38 @@ record HistoryScan(List<Part> parts, int maxRevisions, long maxBytes) {
 
     Result run(MvccStore store) {
         long to = store.revision();
-        long from = parts.stream().mapToLong(Part::from).min().orElseThrow();
-        var ranges = new KeyRangeMap<Part>();
-        for (var part : parts) ranges.computeIfAbsent(part.spec().range(), () -> part);
+        long from = cursors.stream().mapToLong(Cursor::from).min().orElseThrow();
+        var ranges = new KeyRangeMap<Cursor>();
+        for (var cursor : cursors) ranges.computeIfAbsent(cursor.spec().range(), () -> cursor);
         var page = store.boundedHistory(from, to, ranges::covers, maxRevisions, maxBytes);
         if (page.error() != null) return new Result(to, true, store.compactedRevision(), List.of());
-        var selected = new ArrayList<Selected>(parts.size());
-        long room = maxBytes;
-        for (var part : parts) {
-            selected.add(select(part, page, room, store));
-            room -= selected.getLast().bytes();
+        var selected = new ArrayList<Selected>(cursors.size());
+        long capacity = maxBytes;
+        for (var cursor : cursors) {
+            selected.add(select(cursor, page, capacity, store));
+            capacity -= selected.getLast().bytes();
         }
         return new Result(to, false, 0, selected);
     }
 
-    /** Takes whole revisions while they fit into {@code room}. */
-    private Selected select(Part part, HistoryPage page, long room, MvccStore store) {
-        var spec = part.spec();
+    /** Takes whole revisions while they fit into {@code capacity}. */
+    private Selected select(Cursor cursor, HistoryPage page, long capacity, MvccStore store) {
+        var spec = cursor.spec();
         var events = new ArrayList<Event>();
         var inRange = new ArrayList<Event>();
         long bytes = 0;
         for (var revision : page.revisions()) {
-            if (revision.revision() < part.from()) continue;
+            if (revision.revision() < cursor.from()) continue;
             inRange.clear();
             for (var event : revision.events()) {
                 if (spec.range().contains(event.getKv().getKey())) inRange.add(event);
             }
             long more = spec.heapBytes(inRange, store);
-            if (bytes + more > room) return new Selected(events, bytes, revision.revision(), more > maxBytes);
+            if (bytes + more > capacity) return new Selected(events, bytes, revision.revision(), more > maxBytes);
             events.addAll(spec.select(inRange, store));
             bytes += more;
         }
-        long next = Math.max(part.from(), page.nextRevision());
+        long next = Math.max(cursor.from(), page.nextRevision());
         return new Selected(events, bytes, next, page.nextIsLarge() && next == page.nextRevision());
     }
 }

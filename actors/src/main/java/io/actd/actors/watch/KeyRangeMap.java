@@ -62,10 +62,10 @@ final class KeyRangeMap<V> {
     /** The value of exactly this range, made if there is none. */
     V computeIfAbsent(KeyRange range, Supplier<V> make) {
         if (range.isSingle()) return singles.computeIfAbsent(range.key(), key -> make.get());
-        var found = find(range.key(), endOf(range));
-        if (found != null) return found.value;
+        var match = find(range.key(), endOf(range));
+        if (match != null) return match.value;
         var value = make.get();
-        root = insert(root, new Node<>(range.key(), endOf(range), mixed(inserted++), value));
+        root = insert(root, new Node<>(range.key(), endOf(range), mix(inserted++), value));
         ranges++;
         return value;
     }
@@ -75,7 +75,7 @@ final class KeyRangeMap<V> {
         if (range.isSingle()) {
             singles.remove(range.key());
         } else if (find(range.key(), endOf(range)) != null) {
-            root = removed(root, range.key(), endOf(range));
+            root = remove(root, range.key(), endOf(range));
             ranges--;
         }
     }
@@ -121,46 +121,46 @@ final class KeyRangeMap<V> {
         if (tree == null) return added;
         if (compare(added.start, added.end, tree) < 0) {
             tree.left = insert(tree.left, added);
-            return tree.left.priority > tree.priority ? rotatedRight(tree, tree.left) : measured(tree);
+            return tree.left.priority > tree.priority ? rotateRight(tree, tree.left) : updateHighestEnd(tree);
         }
         tree.right = insert(tree.right, added);
-        return tree.right.priority > tree.priority ? rotatedLeft(tree, tree.right) : measured(tree);
+        return tree.right.priority > tree.priority ? rotateLeft(tree, tree.right) : updateHighestEnd(tree);
     }
 
-    private static <V> @Nullable Node<V> removed(@Nullable Node<V> tree, ByteString start, @Nullable ByteString end) {
+    private static <V> @Nullable Node<V> remove(@Nullable Node<V> tree, ByteString start, @Nullable ByteString end) {
         if (tree == null) return null;
         int order = compare(start, end, tree);
-        if (order == 0) return merged(tree.left, tree.right);
-        if (order < 0) tree.left = removed(tree.left, start, end);
-        else tree.right = removed(tree.right, start, end);
-        return measured(tree);
+        if (order == 0) return merge(tree.left, tree.right);
+        if (order < 0) tree.left = remove(tree.left, start, end);
+        else tree.right = remove(tree.right, start, end);
+        return updateHighestEnd(tree);
     }
 
     /** Joins two trees. Everything in {@code low} must be below everything in {@code high}. */
-    private static <V> @Nullable Node<V> merged(@Nullable Node<V> low, @Nullable Node<V> high) {
+    private static <V> @Nullable Node<V> merge(@Nullable Node<V> low, @Nullable Node<V> high) {
         if (low == null) return high;
         if (high == null) return low;
         if (low.priority > high.priority) {
-            low.right = merged(low.right, high);
-            return measured(low);
+            low.right = merge(low.right, high);
+            return updateHighestEnd(low);
         }
-        high.left = merged(low, high.left);
-        return measured(high);
+        high.left = merge(low, high.left);
+        return updateHighestEnd(high);
     }
 
-    private static <V> Node<V> rotatedRight(Node<V> tree, Node<V> left) {
+    private static <V> Node<V> rotateRight(Node<V> tree, Node<V> left) {
         tree.left = left.right;
-        left.right = measured(tree);
-        return measured(left);
+        left.right = updateHighestEnd(tree);
+        return updateHighestEnd(left);
     }
 
-    private static <V> Node<V> rotatedLeft(Node<V> tree, Node<V> right) {
+    private static <V> Node<V> rotateLeft(Node<V> tree, Node<V> right) {
         tree.right = right.left;
-        right.left = measured(tree);
-        return measured(right);
+        right.left = updateHighestEnd(tree);
+        return updateHighestEnd(right);
     }
 
-    private static <V> Node<V> measured(Node<V> node) {
+    private static <V> Node<V> updateHighestEnd(Node<V> node) {
         var highest = node.end;
         if (node.left != null) highest = higher(highest, node.left.highestEnd);
         if (node.right != null) highest = higher(highest, node.right.highestEnd);
@@ -189,7 +189,7 @@ final class KeyRangeMap<V> {
     }
 
     /** Finalizer of SplitMix64: neighbouring numbers become unrelated ones. */
-    private static long mixed(long number) {
+    private static long mix(long number) {
         long z = (number + 1) * 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

@@ -17,13 +17,13 @@ final class LiveEventBuffer {
     }
 
     /** False if there is no room. */
-    boolean hold(Watcher watch, Delivery delivery) {
+    boolean offer(Watcher watch, Delivery delivery) {
         long size = heapBytes(delivery);
-        if (count >= settings.heldDeliveries() || bytes + size > settings.fair(settings.heldBytes())) return false;
+        if (count >= settings.heldDeliveries() || bytes + size > settings.fairShare(settings.heldBytes())) return false;
         watch.held.add(delivery);
         count++;
         bytes += size;
-        settings.waiting().acquire(size);
+        settings.budget().acquire(size);
         return true;
     }
 
@@ -32,20 +32,20 @@ final class LiveEventBuffer {
     }
 
     /** Takes out the deliveries held for a watch, in order. */
-    List<Delivery> take(Watcher watch) {
+    List<Delivery> drain(Watcher watch) {
         var taken = List.copyOf(watch.held);
         watch.held.clear();
         count -= taken.size();
         for (var delivery : taken) {
             bytes -= heapBytes(delivery);
-            settings.waiting().release(heapBytes(delivery));
+            settings.budget().release(heapBytes(delivery));
         }
         return taken;
     }
 
     /** The stream has ended. */
     void close() {
-        settings.waiting().release(bytes);
+        settings.budget().release(bytes);
         bytes = 0;
     }
 }

@@ -11,29 +11,29 @@ final class ProgressNotifier {
     private final Collection<Watcher> watches;
     private final WatchSource source;
     private final ResponseQueue outgoing;
-    private final Consumer<Boolean> askHub;
+    private final Consumer<Boolean> queryHub;
 
     /**
      * @param watches of the stream, a live view
-     * @param askHub asks the hub up to which revision it has published; true if the client asked for progress
+     * @param queryHub asks the hub up to which revision it has published; true if the client asked for progress
      */
     ProgressNotifier(
-            Collection<Watcher> watches, WatchSource source, ResponseQueue outgoing, Consumer<Boolean> askHub) {
+            Collection<Watcher> watches, WatchSource source, ResponseQueue outgoing, Consumer<Boolean> queryHub) {
         this.watches = watches;
         this.source = source;
         this.outgoing = outgoing;
-        this.askHub = askHub;
+        this.queryHub = queryHub;
     }
 
     /** The client asks. False if it gets no answer: no watch, or one that is not caught up (spec W-23). */
-    boolean ask() {
+    boolean onRequest() {
         boolean synced = !watches.isEmpty() && watches.stream().allMatch(w -> w.state == Watcher.State.LIVE);
-        if (synced) askHub.accept(true);
+        if (synced) queryHub.accept(true);
         return synced;
     }
 
-    /** The answer to {@link #ask}; none if a watch fell behind meanwhile. */
-    void answer(long revision) {
+    /** The answer to {@link #onRequest}; none if a watch fell behind meanwhile. */
+    void respond(long revision) {
         boolean complete = !watches.isEmpty() && watches.stream().allMatch(watch -> watch.isCompleteAt(revision));
         if (complete) outgoing.add(WatchResponses.progress(source.headers().at(revision), WatchSpec.NO_ID));
     }
@@ -42,19 +42,19 @@ final class ProgressNotifier {
     void tick() {
         boolean any = false;
         for (var watch : watches) {
-            watch.noteDue = watch.spec.progressNotify() && watch.quiet;
-            watch.quiet = true;
-            any |= watch.noteDue;
+            watch.progressDue = watch.spec.progressNotify() && watch.idle;
+            watch.idle = true;
+            any |= watch.progressDue;
         }
-        if (any) askHub.accept(false);
+        if (any) queryHub.accept(false);
     }
 
     void sendDue(long revision) {
         for (var watch : watches) {
-            if (watch.noteDue && watch.isCompleteAt(revision) && outgoing.hasRoom()) {
+            if (watch.progressDue && watch.isCompleteAt(revision) && outgoing.hasCapacity()) {
                 outgoing.add(WatchResponses.progress(source.headers().at(revision), watch.spec.id()));
             }
-            watch.noteDue = false;
+            watch.progressDue = false;
         }
     }
 }

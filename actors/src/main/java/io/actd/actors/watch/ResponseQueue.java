@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The answers of one stream on their way to its client: in order, one batch at a time. Callers check {@link #hasRoom}
+ * The answers of one stream on their way to its client: in order, one batch at a time. Callers check {@link #hasCapacity}
  * before they add events. Answers to requests are bounded by the requests.
  */
 final class ResponseQueue {
-    private final WatchResponseSink outlet;
+    private final WatchResponseSink sink;
     private final WatchSettings settings;
     private List<WatchResponse> queue = new ArrayList<>();
     private long bytes;
@@ -22,34 +22,35 @@ final class ResponseQueue {
     /** True while a large revision has the outlet to itself: clients expect the fragments of a response in a row. */
     private boolean paused;
 
-    ResponseQueue(WatchResponseSink outlet, WatchSettings settings) {
-        this.outlet = outlet;
+    ResponseQueue(WatchResponseSink sink, WatchSettings settings) {
+        this.sink = sink;
         this.settings = settings;
     }
 
     /** How many more answers may be queued. */
-    int room() {
-        return bytes >= settings.fair(settings.queuedBytes())
+    int capacity() {
+        return bytes >= settings.fairShare(settings.queuedBytes())
                 ? 0
                 : Math.max(0, settings.queuedResponses() - queue.size());
     }
 
-    boolean hasRoom() {
-        return room() > 0;
+    boolean hasCapacity() {
+        return capacity() > 0;
     }
 
-    void add(WatchResponse answer) {
-        queue.add(answer);
-        long size = answer.getSerializedSize() + (answer.getEventsCount() + 1L) * RevisionEvents.EVENT_OVERHEAD_BYTES;
+    void add(WatchResponse response) {
+        queue.add(response);
+        long size =
+                response.getSerializedSize() + (response.getEventsCount() + 1L) * RevisionEvents.EVENT_OVERHEAD_BYTES;
         bytes += size;
-        settings.waiting().acquire(size);
+        settings.budget().acquire(size);
     }
 
     /** Adds one answer with events, in pieces if it is large and its client can put them together (spec W-18). */
-    void addEvents(WatchResponse answer, boolean mayFragment) {
-        boolean large = answer.getSerializedSize() >= settings.fragmentBytes() && answer.getEventsCount() > 1;
-        if (mayFragment && large) fragments(answer).forEach(this::add);
-        else add(answer);
+    void addEvents(WatchResponse response, boolean mayFragment) {
+        boolean large = response.getSerializedSize() >= settings.fragmentBytes() && response.getEventsCount() > 1;
+        if (mayFragment && large) fragments(response).forEach(this::add);
+        else add(response);
     }
 
     /** Whether the outlet has been given every response that was added. */
@@ -69,19 +70,19 @@ final class ResponseQueue {
     /** Hands a response to the outlet ahead of the queue. The outlet must not be busy. */
     void send(StoredResponse response) {
         busy = true;
-        outlet.sendStored(response);
+        sink.sendStored(response);
     }
 
     /** The outlet took the last batch. */
-    void delivered() {
+    void onDelivered() {
         busy = false;
-        settings.waiting().release(deliveringBytes);
+        settings.budget().release(deliveringBytes);
         deliveringBytes = 0;
     }
 
     /** The stream has ended, and its outlet with it. */
     void close() {
-        settings.waiting().release(bytes + deliveringBytes);
+        settings.budget().release(bytes + deliveringBytes);
     }
 
     /** Hands everything queued to the outlet if it is free. */
@@ -92,25 +93,25 @@ final class ResponseQueue {
         deliveringBytes = bytes;
         bytes = 0;
         busy = true;
-        outlet.send(batch);
+        sink.send(batch);
     }
 
-    private List<WatchResponse> fragments(WatchResponse answer) {
-        var frame = answer.toBuilder().clearEvents().setFragment(true).build();
-        var pieces = new ArrayList<WatchResponse>();
-        var piece = frame.toBuilder();
+    private List<WatchResponse> fragments(WatchResponse response) {
+        var frame = response.toBuilder().clearEvents().setFragment(true).build();
+        var fragments = new ArrayList<WatchResponse>();
+        var fragment = frame.toBuilder();
         int size = frame.getSerializedSize();
-        for (var event : answer.getEventsList()) {
+        for (var event : response.getEventsList()) {
             int more = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (piece.getEventsCount() > 0 && size + more >= settings.fragmentBytes()) {
-                pieces.add(piece.build());
-                piece = frame.toBuilder();
+            if (fragment.getEventsCount() > 0 && size + more >= settings.fragmentBytes()) {
+                fragments.add(fragment.build());
+                fragment = frame.toBuilder();
                 size = frame.getSerializedSize();
             }
-            piece.addEvents(event);
+            fragment.addEvents(event);
             size += more;
         }
-        pieces.add(piece.setFragment(false).build());
-        return pieces;
+        fragments.add(fragment.setFragment(false).build());
+        return fragments;
     }
 }

@@ -24,7 +24,7 @@ public final class StoredResponse {
      * @param sub the sub revision of the first event, if there is one
      * @param next position of the next slice, or {@link #END}
      */
-    public record Slice(List<Event> events, int sub, int next) {}
+    public record Chunk(List<Event> events, int sub, int next) {}
 
     private final RevisionReader reader;
     private final WatchSpec spec;
@@ -61,22 +61,22 @@ public final class StoredResponse {
     }
 
     /** The events from a position on: as many as fit into {@code maxBytes}, or a single larger one. Repeatable. */
-    public Slice read(int position, long maxBytes) {
+    public Chunk read(int position, long maxBytes) {
         var page = reader.read(position, maxBytes);
         List<Change> wanted = page.changes().stream()
                 .filter(change -> change.sub() <= extent.lastSub() && spec.wants(change.event()))
                 .toList();
         int sub = wanted.isEmpty() ? position : wanted.getFirst().sub();
-        return new Slice(reader.events(wanted), sub, page.nextSub() > extent.lastSub() ? END : page.nextSub());
+        return new Chunk(reader.events(wanted), sub, page.nextSub() > extent.lastSub() ? END : page.nextSub());
     }
 
     /** The whole response, in {@link #sizeBytes} of heap and more. */
     public WatchResponse readAll() {
         var whole = head.toBuilder();
         for (int position = start(); position != END; ) {
-            var slice = read(position, Long.MAX_VALUE);
-            whole.addAllEvents(slice.events());
-            position = slice.next();
+            var chunk = read(position, Long.MAX_VALUE);
+            whole.addAllEvents(chunk.events());
+            position = chunk.next();
         }
         return whole.build();
     }

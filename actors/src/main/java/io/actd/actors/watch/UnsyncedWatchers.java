@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The watches of one stream that have history to read, and the page that is being read for some of them. */
 final class UnsyncedWatchers {
     private final WatchSettings settings;
-    private final Set<Watcher> behind = new LinkedHashSet<>();
-    /** The watches whose next revision is too large for a page. They take turns, and are not in {@link #behind}. */
+    private final Set<Watcher> unsynced = new LinkedHashSet<>();
+    /** The watches whose next revision is too large for a page. They take turns, and are not in {@link #unsynced}. */
     private final Set<Watcher> beforeLarge = new LinkedHashSet<>();
     /** The watches for which a page is being read, in the order of its parts; null if no page is. */
     private @Nullable List<Watcher> reading;
@@ -22,25 +22,25 @@ final class UnsyncedWatchers {
     }
 
     int size() {
-        return behind.size() + beforeLarge.size();
+        return unsynced.size() + beforeLarge.size();
     }
 
     boolean contains(Watcher watch) {
-        return behind.contains(watch);
+        return unsynced.contains(watch);
     }
 
     void add(Watcher watch) {
-        behind.add(watch);
+        unsynced.add(watch);
     }
 
     void remove(Watcher watch) {
-        behind.remove(watch);
+        unsynced.remove(watch);
         beforeLarge.remove(watch);
     }
 
     /** The next revision of the watch has to be sent as a {@link RevisionFragmenter}. */
     void addLarge(Watcher watch) {
-        behind.remove(watch);
+        unsynced.remove(watch);
         beforeLarge.add(watch);
     }
 
@@ -53,20 +53,20 @@ final class UnsyncedWatchers {
     /** The next page, for watches that are about equally far behind; null if there is none to read now. */
     @Nullable
     HistoryScan beginPage(int maxWatches) {
-        if (reading != null || behind.isEmpty() || maxWatches <= 0) return null;
+        if (reading != null || unsynced.isEmpty() || maxWatches <= 0) return null;
         var together = new ArrayList<Watcher>();
-        var parts = new ArrayList<HistoryScan.Part>();
+        var cursors = new ArrayList<HistoryScan.Cursor>();
         long first = mostUrgent().next;
-        for (var watch : behind) {
+        for (var watch : unsynced) {
             if (Math.abs(watch.next - first) >= settings.pageRevisions()) continue;
             together.add(watch);
-            parts.add(new HistoryScan.Part(watch.spec, watch.next));
+            cursors.add(new HistoryScan.Cursor(watch.spec, watch.next));
             if (together.size() == maxWatches) break;
         }
         reading = together;
-        pageBytes = settings.fair(settings.pageBytes());
-        settings.waiting().acquire(pageBytes);
-        return new HistoryScan(List.copyOf(parts), settings.pageRevisions(), pageBytes);
+        pageBytes = settings.fairShare(settings.pageBytes());
+        settings.budget().acquire(pageBytes);
+        return new HistoryScan(List.copyOf(cursors), settings.pageRevisions(), pageBytes);
     }
 
     /**
@@ -74,10 +74,10 @@ final class UnsyncedWatchers {
      * waited longest.
      */
     private Watcher mostUrgent() {
-        for (var watch : behind) {
+        for (var watch : unsynced) {
             if (watch.state == Watcher.State.HOLDING) return watch;
         }
-        return behind.iterator().next();
+        return unsynced.iterator().next();
     }
 
     /** The page is read: returns its watches in the order of its parts. Some may have been cancelled meanwhile. */
@@ -91,7 +91,7 @@ final class UnsyncedWatchers {
 
     /** Returns the memory for the page that is being read, if there is one. */
     void releasePage() {
-        settings.waiting().release(pageBytes);
+        settings.budget().release(pageBytes);
         pageBytes = 0;
     }
 }

@@ -2,7 +2,7 @@ package io.actd.actors.watch;
 
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.api.ReadApi;
-import io.actd.actors.watch.WatcherGroup.Listener;
+import io.actd.actors.watch.WatcherGroup.Subscriber;
 import io.actd.persistence.mvcc.KeyRange;
 import io.actd.persistence.mvcc.RevisionEvents;
 import io.actd.protocol.EtcdError;
@@ -54,7 +54,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     public record Restored(long revision) implements Command {}
 
     /** A client opened a Watch RPC: make its stream. The hub is the stream's parent. */
-    public record Open(WatchResponseSink outlet, CompletableFuture<ActorRef<WatchStream.Command>> opened)
+    public record Open(WatchResponseSink sink, CompletableFuture<ActorRef<WatchStream.Command>> opened)
             implements Command {}
 
     /**
@@ -70,10 +70,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     record Handled(ActorRef<WatchStream.Command> stream, WatchStream.Live live) implements Command {}
 
     /** A stream: tell me up to which revision I was sent all events. */
-    record AskPublished(ActorRef<WatchStream.Command> stream, boolean manual) implements Command {}
+    record GetPublished(ActorRef<WatchStream.Command> stream, boolean manual) implements Command {}
 
     /** A stream: the number of my watches, and how many of them are unsynced. */
-    record Census(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
+    record WatcherCounts(ActorRef<WatchStream.Command> stream, int watches, int slowWatches) implements Command {}
 
     private static final long UNKNOWN = -1;
     private static final double GOLDEN_RATIO = 0.618033988749895;
@@ -81,8 +81,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     private final WatchSource source;
     private final WatchSettings settings;
     private final MemberMetrics metrics;
-    private final WatcherGroup audience = new WatcherGroup();
-    private final Map<ActorRef<WatchStream.Command>, Listener> listeners = new LinkedHashMap<>();
+    private final WatcherGroup synced = new WatcherGroup();
+    private final Map<ActorRef<WatchStream.Command>, Subscriber> subscribers = new LinkedHashMap<>();
     /**
      * [volatile] All revisions up to this one were routed; monotonic. {@link #UNKNOWN} until a watch joins or a
      * revision is published.
@@ -93,7 +93,7 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * {@link #publishedRevision}: the applier still reports revisions that were in the store when the first watch
      * joined.
      */
-    private long toldRevision = UNKNOWN;
+    private long reportedRevision = UNKNOWN;
 
     private long streamsOpened;
     private int watches;
@@ -124,8 +124,8 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
             case Join join -> onJoin(join);
             case Leave leave -> onLeave(leave);
             case Handled handled -> onHandled(handled);
-            case AskPublished ask -> ask.stream().tell(new WatchStream.PublishedUpTo(publishedRevision, ask.manual()));
-            case Census census -> onCensus(census);
+            case GetPublished ask -> ask.stream().tell(new WatchStream.PublishedUpTo(publishedRevision, ask.manual()));
+            case WatcherCounts counts -> onWatcherCounts(counts);
         }
         return this;
     }
@@ -133,10 +133,10 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
     @Override
     public Behavior<Command> onSignal(Signal signal) {
         switch (signal) {
-            case ChildFailed failed -> onStreamEnded(failed.getRef(), true);
-            case Terminated ended -> onStreamEnded(ended.getRef(), false);
-            case PreRestart restart -> endAll();
-            case PostStop stop -> endAll();
+            case ChildFailed failed -> onStreamTerminated(failed.getRef(), true);
+            case Terminated ended -> onStreamTerminated(ended.getRef(), false);
+            case PreRestart restart -> failAll();
+            case PostStop stop -> failAll();
             default -> {
                 return Behaviors.unhandled();
             }
@@ -146,9 +146,9 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
 
     private void onPublished(List<RevisionEvents> revisions) {
         long before = publishedRevision;
-        var reached = new ArrayList<Listener>();
+        var reached = new ArrayList<Subscriber>();
         for (var revision : revisions) {
-            toldRevision = revision.revision();
+            reportedRevision = revision.revision();
             // Already in the store when the first watch joined: no watch has joined below.
             if (revision.revision() <= publishedRevision) continue;
             Invariant.check(
@@ -157,47 +157,47 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
                     publishedRevision,
                     revision.revision());
             publishedRevision = revision.revision();
-            if (audience.isEmpty()) continue;
-            if (revision.isOmitted() || !audience.gather(revision, reached, settings.routingBytes())) {
+            if (synced.isEmpty()) continue;
+            if (revision.isOmitted() || !synced.gather(revision, reached, settings.routingBytes())) {
                 lagAll(before + 1);
             }
         }
-        for (var listener : reached) {
-            if (!listener.listens()) continue;
-            if (hasRoom(listener)) deliver(listener);
-            else lag(listener, before + 1);
+        for (var subscriber : reached) {
+            if (!subscriber.hasRegistrations()) continue;
+            if (hasCapacity(subscriber)) deliver(subscriber);
+            else lag(subscriber, before + 1);
         }
     }
 
     /** One batch may always be under way, however large. */
-    private boolean hasRoom(Listener listener) {
-        return listener.unhandledMessages == 0
-                || (listener.unhandledMessages < settings.liveMessages()
-                        && listener.unhandledBytes + listener.deliveryBytes() <= settings.liveBytes());
+    private boolean hasCapacity(Subscriber subscriber) {
+        return subscriber.unhandledMessages == 0
+                || (subscriber.unhandledMessages < settings.liveMessages()
+                        && subscriber.unhandledBytes + subscriber.deliveryBytes() <= settings.liveBytes());
     }
 
-    private void deliver(Listener listener) {
-        long bytes = listener.deliveryBytes();
-        listener.unhandledMessages++;
-        listener.unhandledBytes += bytes;
-        listener.stream.tell(new WatchStream.Live(listener.takeDeliveries(), bytes));
+    private void deliver(Subscriber subscriber) {
+        long bytes = subscriber.deliveryBytes();
+        subscriber.unhandledMessages++;
+        subscriber.unhandledBytes += bytes;
+        subscriber.stream.tell(new WatchStream.Live(subscriber.takeDeliveries(), bytes));
     }
 
-    private void lag(Listener listener, long from) {
-        audience.release(listener, listener.takeDeliveries());
-        audience.leaveAll(listener);
-        listener.stream.tell(new WatchStream.Lagging(from));
+    private void lag(Subscriber subscriber, long from) {
+        synced.release(subscriber, subscriber.takeDeliveries());
+        synced.leaveAll(subscriber);
+        subscriber.stream.tell(new WatchStream.Lagging(from));
     }
 
     private void lagAll(long from) {
-        for (var listener : listeners.values()) {
-            if (listener.listens()) lag(listener, from);
+        for (var subscriber : subscribers.values()) {
+            if (subscriber.hasRegistrations()) lag(subscriber, from);
         }
     }
 
     private void onRestored(long revision) {
-        Invariant.check(revision >= toldRevision, "watch-restored-not-back", toldRevision, revision);
-        toldRevision = revision;
+        Invariant.check(revision >= reportedRevision, "watch-restored-not-back", reportedRevision, revision);
+        reportedRevision = revision;
         if (revision <= publishedRevision) return; // already in the store when the first watch joined
         lagAll(publishedRevision + 1);
         publishedRevision = revision;
@@ -205,23 +205,23 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
 
     private void onOpen(Open open) {
         try {
-            begin(open);
+            spawnStream(open);
         } catch (RuntimeException e) {
-            open.outlet().fail(EtcdError.STOPPED);
+            open.sink().fail(EtcdError.STOPPED);
             throw e;
         }
     }
 
-    private void begin(Open open) {
+    private void spawnStream(Open open) {
         long number = ++streamsOpened;
         var self = getContext().getSelf();
         var stream = getContext()
                 .spawn(
-                        WatchStream.create(source, settings, metrics, progressPeriod(number), open.outlet(), self),
+                        WatchStream.create(source, settings, metrics, progressPeriod(number), open.sink(), self),
                         "watch-stream-" + number);
         getContext().watch(stream);
-        listeners.put(stream, new Listener(stream, open.outlet()));
-        reportCensus();
+        subscribers.put(stream, new Subscriber(stream, open.sink()));
+        reportCounts();
         open.opened().complete(stream);
     }
 
@@ -230,61 +230,61 @@ public final class WatchHub extends AbstractMatchingBehavior<WatchHub.Command> {
      * ratio are spread more evenly than random numbers.
      */
     private Duration progressPeriod(long stream) {
-        double part = (stream * GOLDEN_RATIO) % 1;
+        double cursor = (stream * GOLDEN_RATIO) % 1;
         return settings.progressInterval()
-                .plusNanos((long) (part * settings.progressInterval().toNanos() / 10));
+                .plusNanos((long) (cursor * settings.progressInterval().toNanos() / 10));
     }
 
     private void onJoin(Join join) {
-        var listener = listeners.get(join.stream());
-        if (listener == null) return;
+        var subscriber = subscribers.get(join.stream());
+        if (subscriber == null) return;
         if (publishedRevision == UNKNOWN)
             publishedRevision = source.store().get().revision();
-        audience.join(listener, join.number(), join.range());
+        synced.join(subscriber, join.number(), join.range());
         join.stream().tell(new WatchStream.Joined(join.number(), publishedRevision));
     }
 
     private void onLeave(Leave leave) {
-        var listener = listeners.get(leave.stream());
-        if (listener != null) audience.leave(listener, leave.number());
+        var subscriber = subscribers.get(leave.stream());
+        if (subscriber != null) synced.leave(subscriber, leave.number());
     }
 
     private void onHandled(Handled handled) {
-        var listener = listeners.get(handled.stream());
-        if (listener == null) return;
-        listener.unhandledMessages--;
-        listener.unhandledBytes -= handled.live().bytes();
-        audience.release(listener, handled.live().deliveries());
+        var subscriber = subscribers.get(handled.stream());
+        if (subscriber == null) return;
+        subscriber.unhandledMessages--;
+        subscriber.unhandledBytes -= handled.live().bytes();
+        synced.release(subscriber, handled.live().deliveries());
     }
 
-    private void onCensus(Census census) {
-        var listener = listeners.get(census.stream());
-        if (listener == null) return;
-        watches += census.watches() - listener.watches;
-        slowWatches += census.slowWatches() - listener.slowWatches;
-        listener.watches = census.watches();
-        listener.slowWatches = census.slowWatches();
-        reportCensus();
+    private void onWatcherCounts(WatcherCounts counts) {
+        var subscriber = subscribers.get(counts.stream());
+        if (subscriber == null) return;
+        watches += counts.watches() - subscriber.watches;
+        slowWatches += counts.slowWatches() - subscriber.slowWatches;
+        subscriber.watches = counts.watches();
+        subscriber.slowWatches = counts.slowWatches();
+        reportCounts();
     }
 
-    private void onStreamEnded(ActorRef<?> stream, boolean failed) {
-        var listener = listeners.remove(stream);
-        if (listener == null) return;
-        audience.remove(listener);
-        watches -= listener.watches;
-        slowWatches -= listener.slowWatches;
-        reportCensus();
-        if (failed) listener.outlet.fail(EtcdError.STOPPED);
+    private void onStreamTerminated(ActorRef<?> stream, boolean failed) {
+        var subscriber = subscribers.remove(stream);
+        if (subscriber == null) return;
+        synced.remove(subscriber);
+        watches -= subscriber.watches;
+        slowWatches -= subscriber.slowWatches;
+        reportCounts();
+        if (failed) subscriber.sink.fail(EtcdError.STOPPED);
     }
 
     /** Spec W-33: clients retry a stream that ends with UNAVAILABLE. */
-    private void endAll() {
-        listeners.values().forEach(listener -> listener.outlet.fail(EtcdError.STOPPED));
-        listeners.clear();
+    private void failAll() {
+        subscribers.values().forEach(subscriber -> subscriber.sink.fail(EtcdError.STOPPED));
+        subscribers.clear();
         metrics.watchers(0, 0, 0);
     }
 
-    private void reportCensus() {
-        metrics.watchers(watches, slowWatches, listeners.size());
+    private void reportCounts() {
+        metrics.watchers(watches, slowWatches, subscribers.size());
     }
 }

@@ -27,13 +27,13 @@ public interface WatchResponseSink {
      *
      * @param keyBytes size of the key and the range end in that request
      */
-    default void released(int keyBytes) {}
+    default void onReleased(int keyBytes) {}
 
     /** Why the client may not watch these keys now, null if it may. */
-    default @Nullable EtcdError refusal(RangeRequest range) {
+    default @Nullable EtcdError authorize(RangeRequest range) {
         return null;
     }
 
     /** Ends the RPC with this status. */
-    void fail(EtcdError refusal);
+    void fail(EtcdError authorize);
 }

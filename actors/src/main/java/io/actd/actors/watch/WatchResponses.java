@@ -12,46 +12,46 @@ final class WatchResponses {
 
     /** Spec W-6. */
     static WatchResponse created(ResponseHeader header, long id) {
-        return answer(header, id).setCreated(true).build();
+        return builder(header, id).setCreated(true).build();
     }
 
     /** Spec W-8: the stream stays usable. */
-    static WatchResponse refused(ResponseHeader header, EtcdError refusal) {
-        return answer(header, WatchSpec.NO_ID)
+    static WatchResponse rejected(ResponseHeader header, EtcdError error) {
+        return builder(header, WatchSpec.NO_ID)
                 .setCreated(true)
                 .setCanceled(true)
-                .setCancelReason(reason(refusal))
+                .setCancelReason(reason(error))
                 .build();
     }
 
     /** Errors of authentication and permission have the text that Go prints for a gRPC status (spec E0.7). */
-    private static String reason(EtcdError refusal) {
+    private static String reason(EtcdError error) {
         var code =
-                switch (refusal) {
+                switch (error) {
                     case PERMISSION_DENIED -> "PermissionDenied";
                     case INVALID_AUTH_TOKEN -> "Unauthenticated";
                     case AUTH_OLD_REVISION, USER_EMPTY -> "InvalidArgument";
                     default -> null;
                 };
-        return code == null ? refusal.text() : "rpc error: code = " + code + " desc = " + refusal.text();
+        return code == null ? error.text() : "rpc error: code = " + code + " desc = " + error.text();
     }
 
     /** Spec W-27. */
     static WatchResponse canceled(ResponseHeader header, long id) {
-        return answer(header, id).setCanceled(true).build();
+        return builder(header, id).setCanceled(true).build();
     }
 
     /** The server cancels a watch. */
-    static WatchResponse canceled(ResponseHeader header, long id, EtcdError refusal) {
-        return answer(header, id)
+    static WatchResponse canceled(ResponseHeader header, long id, EtcdError error) {
+        return builder(header, id)
                 .setCanceled(true)
-                .setCancelReason(reason(refusal))
+                .setCancelReason(reason(error))
                 .build();
     }
 
     /** Spec W-25; the header has revision 0. */
     static WatchResponse compacted(ResponseHeader header, long id, long compactRevision) {
-        return answer(header, id)
+        return builder(header, id)
                 .setCanceled(true)
                 .setCompactRevision(compactRevision)
                 .build();
@@ -59,14 +59,14 @@ final class WatchResponses {
 
     /** Spec W-20: everything up to the header's revision was sent before. */
     static WatchResponse progress(ResponseHeader header, long id) {
-        return answer(header, id).build();
+        return builder(header, id).build();
     }
 
     static WatchResponse events(ResponseHeader header, long id, List<Event> events) {
-        return answer(header, id).addAllEvents(events).build();
+        return builder(header, id).addAllEvents(events).build();
     }
 
-    private static WatchResponse.Builder answer(ResponseHeader header, long id) {
+    private static WatchResponse.Builder builder(ResponseHeader header, long id) {
         return WatchResponse.newBuilder().setHeader(header).setWatchId(id);
     }
 }

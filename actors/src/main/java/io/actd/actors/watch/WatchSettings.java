@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param pageBytes approximate number of bytes read from history at a time
  * @param bufferedBytes the events of a revision are kept in memory up to this size; larger ones become a {@link StoredResponse}
  * @param maxResponseBytes a watch without {@code fragment} is canceled if one revision needs a larger response
- * @param waiting memory for everything that all streams together keep for their clients
+ * @param budget memory for everything that all streams together keep for their clients
  */
 public record WatchSettings(
         Duration progressInterval,
@@ -33,24 +33,24 @@ public record WatchSettings(
         long pageBytes,
         long bufferedBytes,
         long maxResponseBytes,
-        MemoryBudgets.Share waiting) {
+        MemoryBudgets.Share budget) {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
     /** No limit of a stream falls below this, so that clients that do not read can only slow the others down. */
     private static final long MIN_BYTES = 4 * KIB;
 
-    /** A stream's limit in bytes at this moment. It falls as {@link #waiting} fills up. */
-    long fair(long bytes) {
-        long held = waiting.usedBytes();
-        long limit = waiting.limitBytes();
+    /** A stream's limit in bytes at this moment. It falls as {@link #budget} fills up. */
+    long fairShare(long bytes) {
+        long held = budget.usedBytes();
+        long limit = budget.limitBytes();
         long share = held < limit / 2 ? limit / 4 : held < limit ? limit / 256 : 0;
         return Math.min(bytes, Math.max(share, MIN_BYTES));
     }
 
     /** Heap for the lists that carry live events from the hub to all streams. The events themselves are shared. */
     long routingBytes() {
-        return Math.max(liveBytes, waiting.limitBytes() / 2);
+        return Math.max(liveBytes, budget.limitBytes() / 2);
     }
 
     /** @param maxRequestBytes largest replicated command */

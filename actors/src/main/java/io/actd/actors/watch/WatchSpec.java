@@ -40,12 +40,12 @@ record WatchSpec(
     /**
      * Why the watch can not be made, null if it can; in the order of spec W-8.
      *
-     * @param rights why the client may not read a range, null if it may
+     * @param authorize why the client may not read a range, null if it may
      */
-    static @Nullable EtcdError refusal(
-            WatchCreateRequest create, Function<RangeRequest, @Nullable EtcdError> rights, LongPredicate inUse) {
+    static @Nullable EtcdError validate(
+            WatchCreateRequest create, Function<RangeRequest, @Nullable EtcdError> authorize, LongPredicate inUse) {
         if (create.getStartRevision() < 0) return EtcdError.COMPACTED;
-        var forbidden = rights.apply(asRead(create));
+        var forbidden = authorize.apply(asRead(create));
         if (forbidden != null) return forbidden;
         var range = rangeOf(create);
         if (!range.isSingle() && !range.isOpen() && !range.contains(range.key())) return EtcdError.WATCH_RANGE_EMPTY;

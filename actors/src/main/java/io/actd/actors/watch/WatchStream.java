@@ -98,7 +98,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         final Watcher watch;
         final RevisionFragmenter revision;
         boolean measuring;
-        boolean begun;
+        boolean started;
 
         Transfer(Watcher watch, RevisionFragmenter revision) {
             this.watch = watch;
@@ -116,16 +116,16 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private final MemberMetrics metrics;
     private final ActorRef<WatchHub.Command> hub;
     private final ActorRef<Command> self;
-    private final WatchResponseSink outlet;
+    private final WatchResponseSink sink;
     private final ResponseQueue outgoing;
 
     private final Map<Long, Watcher> watches = new LinkedHashMap<>();
     /** The watches registered at the hub, by registration number. */
     private final Map<Long, Watcher> joined = new HashMap<>();
     /** The watches that have history to read. */
-    private final UnsyncedWatchers behind;
+    private final UnsyncedWatchers unsynced;
 
-    private final LiveEventBuffer held;
+    private final LiveEventBuffer liveBuffer;
     private final ProgressNotifier progress;
     private @Nullable Transfer transfer;
 
@@ -144,13 +144,13 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             WatchSource source,
             WatchSettings settings,
             MemberMetrics metrics,
-            Duration progressEvery,
-            WatchResponseSink outlet,
+            Duration progressInterval,
+            WatchResponseSink sink,
             ActorRef<WatchHub.Command> hub) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // Fixed delay: after a pause of the process one note is enough.
-            timers.startTimerWithFixedDelay(ProgressTick.INSTANCE, progressEvery);
-            return new WatchStream(context, source, settings, metrics, outlet, hub);
+            timers.startTimerWithFixedDelay(ProgressTick.INSTANCE, progressInterval);
+            return new WatchStream(context, source, settings, metrics, sink, hub);
         }));
     }
 
@@ -159,7 +159,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             WatchSource source,
             WatchSettings settings,
             MemberMetrics metrics,
-            WatchResponseSink outlet,
+            WatchResponseSink sink,
             ActorRef<WatchHub.Command> hub) {
         super(context);
         this.source = source;
@@ -167,23 +167,23 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         this.metrics = metrics;
         this.hub = hub;
         this.self = context.getSelf();
-        this.outlet = outlet;
-        this.outgoing = new ResponseQueue(outlet, settings);
-        this.behind = new UnsyncedWatchers(settings);
-        this.held = new LiveEventBuffer(settings);
+        this.sink = sink;
+        this.outgoing = new ResponseQueue(sink, settings);
+        this.unsynced = new UnsyncedWatchers(settings);
+        this.liveBuffer = new LiveEventBuffer(settings);
         this.progress = new ProgressNotifier(
-                watches.values(), source, outgoing, manual -> hub.tell(new WatchHub.AskPublished(self, manual)));
+                watches.values(), source, outgoing, manual -> hub.tell(new WatchHub.GetPublished(self, manual)));
     }
 
     @Override
     public Behavior<Command> onMessage(Command message) {
         switch (message) {
             case Request request -> requests.add(request);
-            case Delivered delivered -> outgoing.delivered();
+            case Delivered delivered -> outgoing.onDelivered();
             case Closed closed -> {
                 return Behaviors.stopped();
             }
-            case Joined reply -> onJoined(reply);
+            case Joined callback -> onJoined(callback);
             case Live live -> onLive(live);
             case Lagging lagging -> onLagging(lagging.fromRevision());
             case PublishedUpTo published -> onPublishedUpTo(published);
@@ -193,7 +193,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             }
             case ProgressTick tick -> progress.tick();
         }
-        moveOn();
+        makeProgress();
         return this;
     }
 
@@ -201,20 +201,20 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     public Behavior<Command> onSignal(Signal signal) {
         if (!(signal instanceof PostStop)) return Behaviors.unhandled();
         outgoing.close();
-        held.close();
-        behind.releasePage();
+        liveBuffer.close();
+        unsynced.releasePage();
         if (transfer != null) transfer.revision.close();
         return this;
     }
 
     /** Does all that can be done now: the message just handled may have made room or brought work. */
-    private void moveOn() {
+    private void makeProgress() {
         outgoing.flush();
         sendLarge();
-        while (current == null && !requests.isEmpty() && outgoing.hasRoom()) onRequest(requests.remove());
+        while (current == null && !requests.isEmpty() && outgoing.hasCapacity()) onRequest(requests.remove());
         readHistory();
         outgoing.flush();
-        reportCensus();
+        reportCounts();
     }
 
     // ---- requests of the client
@@ -222,14 +222,14 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     private void onRequest(Request request) {
         current = request;
         if (request.overLimit()) {
-            refuse(EtcdError.TOO_MANY_WATCHES);
+            reject(EtcdError.TOO_MANY_WATCHES);
             return;
         }
         switch (request.request().getRequestUnionCase()) {
             case CREATE_REQUEST -> onCreate(request.request().getCreateRequest());
             case CANCEL_REQUEST -> onCancel(request.request().getCancelRequest());
             case PROGRESS_REQUEST -> {
-                if (!progress.ask()) requestDone();
+                if (!progress.onRequest()) requestDone();
             }
             case REQUESTUNION_NOT_SET -> requestDone(); // spec W-10
         }
@@ -242,11 +242,11 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onCreate(WatchCreateRequest create) {
-        var refusal = WatchSpec.refusal(create, outlet::refusal, watches::containsKey);
+        var error = WatchSpec.validate(create, sink::authorize, watches::containsKey);
         int keyBytes = create.getKey().size() + create.getRangeEnd().size();
-        if (refusal != null) {
-            outlet.released(keyBytes);
-            refuse(refusal);
+        if (error != null) {
+            sink.onReleased(keyBytes);
+            reject(error);
             return;
         }
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
@@ -255,8 +255,8 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         join(watch);
     }
 
-    private void refuse(EtcdError refusal) {
-        outgoing.add(WatchResponses.refused(source.headers().at(storeRevision()), refusal));
+    private void reject(EtcdError error) {
+        outgoing.add(WatchResponses.rejected(source.headers().at(storeRevision()), error));
         requestDone();
     }
 
@@ -270,7 +270,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         var watch = watches.get(cancel.getWatchId());
         // Unknown ids get no answer (spec W-27), so neither does the cancel that follows a compacted cancel (W-26).
         if (watch != null) {
-            end(watch);
+            cancel(watch);
             outgoing.add(WatchResponses.canceled(source.headers().at(storeRevision()), watch.spec.id()));
         }
         requestDone();
@@ -289,10 +289,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (joined.remove(watch.registration, watch)) hub.tell(new WatchHub.Leave(self, watch.registration));
     }
 
-    private void onJoined(Joined reply) {
-        var watch = joined.get(reply.number());
+    private void onJoined(Joined callback) {
+        var watch = joined.get(callback.number());
         if (watch == null) return; // ended meanwhile
-        long published = reply.publishedRevision();
+        long published = callback.publishedRevision();
         if (!watch.announced) {
             watch.announced = true;
             if (watch.spec.startRevision() == 0) watch.next = published + 1; // spec W-5
@@ -304,7 +304,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         } else if (published - watch.next < settings.pageRevisions()) {
             watch.state = Watcher.State.HOLDING;
             watch.joinedAt = published;
-            behind.add(watch);
+            unsynced.add(watch);
         } else {
             fallBehind(watch, watch.next);
         }
@@ -315,18 +315,19 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             var watch = joined.get(delivery.number());
             if (watch == null) continue; // it reads history, where it will find this
             if (watch.state != Watcher.State.HOLDING) deliver(watch, delivery);
-            else if (!held.hold(watch, delivery)) fallBehind(watch, watch.next);
+            else if (!liveBuffer.offer(watch, delivery)) fallBehind(watch, watch.next);
         }
         hub.tell(new WatchHub.Handled(self, live));
     }
 
     private void deliver(Watcher watch, Delivery delivery) {
         if (delivery.revision() < watch.next) return;
-        if (!outgoing.hasRoom()) {
+        if (!outgoing.hasCapacity()) {
             fallBehind(watch, delivery.revision());
             return;
         }
-        if (watch.spec.heapBytes(delivery.events(), source.store().get()) > settings.fair(settings.bufferedBytes())) {
+        if (watch.spec.heapBytes(delivery.events(), source.store().get())
+                > settings.fairShare(settings.bufferedBytes())) {
             awaitLarge(watch, delivery.revision());
             return;
         }
@@ -337,7 +338,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     private void send(Watcher watch, long headerRevision, List<Event> events) {
         if (events.isEmpty()) return; // spec W-13
-        watch.quiet = false;
+        watch.idle = false;
         var header = source.headers().at(headerRevision);
         outgoing.addEvents(WatchResponses.events(header, watch.spec.id(), events), watch.spec.fragment());
         metrics.watchEventsSent(events.size());
@@ -350,10 +351,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void lag(Watcher watch, long from) {
-        held.take(watch);
+        liveBuffer.drain(watch);
         watch.state = Watcher.State.LAGGING;
         watch.next = Math.max(watch.next, from);
-        behind.add(watch);
+        unsynced.add(watch);
     }
 
     private void onLagging(long from) {
@@ -371,19 +372,19 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     // ---- catching up from history
 
     private void readHistory() {
-        var page = behind.beginPage(outgoing.room());
+        var page = unsynced.beginPage(outgoing.capacity());
         if (page == null) return;
         var read = CompletableFuture.supplyAsync(() -> source.read(page::run), source.blocking());
         getContext().pipeToSelf(read, Scanned::new);
     }
 
     private void onScanned(Scanned scanned) {
-        var readers = behind.endPage();
+        var readers = unsynced.endPage();
         var page = scanned.result();
         if (page == null) throw new IllegalStateException("history could not be read", scanned.failure());
         for (int i = 0; i < readers.size(); i++) {
             var watch = readers.get(i);
-            if (!behind.contains(watch)) continue; // cancelled meanwhile
+            if (!unsynced.contains(watch)) continue; // cancelled meanwhile
             if (!page.compacted())
                 onHistory(watch, page.storeRevision(), page.selected().get(i));
             else if (watch.next < page.compactedRevision()) onCompacted(watch, page.compactedRevision());
@@ -391,7 +392,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     }
 
     private void onHistory(Watcher watch, long storeRevision, HistoryScan.Selected selected) {
-        if (!selected.events().isEmpty() && !outgoing.hasRoom()) return; // read again later
+        if (!selected.events().isEmpty() && !outgoing.hasCapacity()) return; // read again later
         send(watch, storeRevision, selected.events());
         // If other watches have filled the page, this one keeps its place in the backlog.
         boolean served = selected.nextRevision() > watch.next || watch.next > storeRevision;
@@ -402,43 +403,43 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
     /** An unsynced watch has everything below {@code next}. */
     private void advance(Watcher watch, long next, long storeRevision) {
         watch.next = Math.max(watch.next, next);
-        behind.remove(watch);
+        unsynced.remove(watch);
         if (watch.state == Watcher.State.HOLDING && watch.next > watch.joinedAt) {
             goLive(watch);
         } else if (watch.state == Watcher.State.LAGGING && watch.next > storeRevision) {
             join(watch);
         } else {
-            behind.add(watch); // at the end: the others come first
+            unsynced.add(watch); // at the end: the others come first
         }
     }
 
     private void goLive(Watcher watch) {
         watch.state = Watcher.State.LIVE;
-        for (var delivery : held.take(watch)) {
+        for (var delivery : liveBuffer.drain(watch)) {
             if (watch.state == Watcher.State.LIVE) deliver(watch, delivery);
         }
     }
 
     /** Spec W-25; the id is free at once (spec W-26, the better way). */
     private void onCompacted(Watcher watch, long compactedRevision) {
-        end(watch);
+        cancel(watch);
         outgoing.add(WatchResponses.compacted(source.headers().at(0), watch.spec.id(), compactedRevision));
     }
 
-    private void end(Watcher watch) {
+    private void cancel(Watcher watch) {
         leave(watch);
-        held.take(watch);
-        behind.remove(watch);
+        liveBuffer.drain(watch);
+        unsynced.remove(watch);
         watches.remove(watch.spec.id());
-        watch.state = Watcher.State.ENDED;
-        outlet.released(watch.keyBytes);
+        watch.state = Watcher.State.CANCELED;
+        sink.onReleased(watch.keyBytes);
     }
 
     // ---- large revisions
 
     private void awaitLarge(Watcher watch, long revision) {
         fallBehind(watch, revision);
-        behind.addLarge(watch);
+        unsynced.addLarge(watch);
     }
 
     /** Takes the next step of the transfer once the outlet is free, or begins a transfer. */
@@ -446,7 +447,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (transfer != null && !transfer.measuring && !outgoing.isBusy() && transfer.revision.isDone()) {
             var watch = transfer.watch;
             endTransfer(transfer);
-            if (watch.state != Watcher.State.ENDED) advance(watch, watch.next + 1, storeRevision());
+            if (watch.state != Watcher.State.CANCELED) advance(watch, watch.next + 1, storeRevision());
             outgoing.flush();
         }
         // Earlier events of the watch may be in the queue.
@@ -460,7 +461,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
 
     /** Null if no watch waits for a transfer. */
     private @Nullable Transfer beginTransfer() {
-        var watch = behind.nextLarge();
+        var watch = unsynced.nextLarge();
         if (watch == null) return null;
         outgoing.setPaused(true);
         var spec = watch.spec;
@@ -481,16 +482,16 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (measured.failure() != null) return onUnreadable(active, measured.failure());
         var watch = active.watch;
         var response = measured.response();
-        if (watch.state == Watcher.State.ENDED && !active.begun) {
+        if (watch.state == Watcher.State.CANCELED && !active.started) {
             endTransfer(active);
         } else if (response != null && response.sizeBytes() > settings.maxResponseBytes()) {
             endTransfer(active);
-            end(watch);
+            cancel(watch);
             var header = source.headers().at(storeRevision());
             outgoing.add(WatchResponses.canceled(header, watch.spec.id(), EtcdError.WATCH_RESPONSE_TOO_LARGE));
         } else if (response != null) {
-            active.begun = true;
-            watch.quiet = false;
+            active.started = true;
+            watch.idle = false;
             outgoing.send(response);
             metrics.watchEventsSent(response.eventCount());
         }
@@ -503,14 +504,14 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         if (!(cause instanceof ReadCompactedException || cause instanceof BackendClosedException)) {
             throw new IllegalStateException("a revision could not be read", cause);
         }
-        if (active.begun) {
-            outlet.fail(EtcdError.WATCH_INTERRUPTED);
+        if (active.started) {
+            sink.fail(EtcdError.WATCH_INTERRUPTED);
             return false;
         }
         endTransfer(active);
-        if (active.watch.state != Watcher.State.ENDED) {
-            behind.remove(active.watch);
-            behind.add(active.watch);
+        if (active.watch.state != Watcher.State.CANCELED) {
+            unsynced.remove(active.watch);
+            unsynced.add(active.watch);
         }
         return true;
     }
@@ -522,7 +523,7 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
             progress.sendDue(published.revision());
             return;
         }
-        progress.answer(published.revision());
+        progress.respond(published.revision());
         requestDone();
     }
 
@@ -532,10 +533,10 @@ public final class WatchStream extends AbstractMatchingBehavior<WatchStream.Comm
         return source.store().get().revision();
     }
 
-    private void reportCensus() {
-        if (watches.size() == reportedWatches && behind.size() == reportedSlow) return;
+    private void reportCounts() {
+        if (watches.size() == reportedWatches && unsynced.size() == reportedSlow) return;
         reportedWatches = watches.size();
-        reportedSlow = behind.size();
-        hub.tell(new WatchHub.Census(self, reportedWatches, reportedSlow));
+        reportedSlow = unsynced.size();
+        hub.tell(new WatchHub.WatcherCounts(self, reportedWatches, reportedSlow));
     }
 }

@@ -16,7 +16,7 @@ final class Watcher {
         /** Gets no live events and reads history: unsynced. */
         LAGGING,
         /** Cancelled. */
-        ENDED
+        CANCELED
     }
 
     final WatchSpec spec;
@@ -37,9 +37,9 @@ final class Watcher {
     /** Last revision published before live events begin; valid if HOLDING. */
     long joinedAt;
     /** No event was sent since the last progress tick (spec W-21). */
-    boolean quiet = true;
+    boolean idle = true;
     /** A progress note is due as soon as the hub tells the revision. */
-    boolean noteDue;
+    boolean progressDue;
 
     Watcher(WatchSpec spec, int keyBytes) {
         this.spec = spec;

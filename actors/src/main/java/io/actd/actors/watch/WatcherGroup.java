@@ -30,9 +30,9 @@ final class WatcherGroup {
     private long routingBytes;
 
     /** A watch stream as the hub sees it. */
-    static final class Listener {
+    static final class Subscriber {
         final ActorRef<WatchStream.Command> stream;
-        final WatchResponseSink outlet;
+        final WatchResponseSink sink;
         private final Map<Long, Registration> registrations = new LinkedHashMap<>();
         /** Deliveries of the batch at hand. */
         private List<Delivery> deliveries = new ArrayList<>();
@@ -49,12 +49,12 @@ final class WatcherGroup {
 
         int slowWatches;
 
-        Listener(ActorRef<WatchStream.Command> stream, WatchResponseSink outlet) {
+        Subscriber(ActorRef<WatchStream.Command> stream, WatchResponseSink sink) {
             this.stream = stream;
-            this.outlet = outlet;
+            this.sink = sink;
         }
 
-        boolean listens() {
+        boolean hasRegistrations() {
             return !registrations.isEmpty();
         }
 
@@ -71,7 +71,7 @@ final class WatcherGroup {
         }
     }
 
-    private record Registration(Listener listener, long number, Interest interest) {}
+    private record Registration(Subscriber subscriber, long number, Interest interest) {}
 
     /** A key range with at least one watch. */
     private static final class Interest {
@@ -87,22 +87,22 @@ final class WatcherGroup {
     }
 
     /** From now on the listener gets the events of the range, under a number that it has chosen. */
-    void join(Listener listener, long number, KeyRange range) {
+    void join(Subscriber subscriber, long number, KeyRange range) {
         var interest = interests.computeIfAbsent(range, () -> new Interest(range));
-        var registration = new Registration(listener, number, interest);
+        var registration = new Registration(subscriber, number, interest);
         interest.registrations.add(registration);
-        listener.registrations.put(number, registration);
+        subscriber.registrations.put(number, registration);
     }
 
     /** Ends the registration with this number. Unknown numbers are ignored. */
-    void leave(Listener listener, long number) {
-        var registration = listener.registrations.remove(number);
+    void leave(Subscriber subscriber, long number) {
+        var registration = subscriber.registrations.remove(number);
         if (registration != null) forget(registration);
     }
 
-    void leaveAll(Listener listener) {
-        listener.registrations.values().forEach(this::forget);
-        listener.registrations.clear();
+    void leaveAll(Subscriber subscriber) {
+        subscriber.registrations.values().forEach(this::forget);
+        subscriber.registrations.clear();
     }
 
     private void forget(Registration registration) {
@@ -122,22 +122,22 @@ final class WatcherGroup {
      *
      * @return false, with no delivery added, if all deliveries together would take more than {@code maxBytes} of heap
      */
-    boolean gather(RevisionEvents revision, List<Listener> reached, long maxBytes) {
-        var room = new long[] {maxBytes - routingBytes};
+    boolean gather(RevisionEvents revision, List<Subscriber> reached, long maxBytes) {
+        var capacity = new long[] {maxBytes - routingBytes};
         for (var event : revision.events()) {
-            if (room[0] < 0) break;
+            if (capacity[0] < 0) break;
             interests.forEachContaining(event.getKv().getKey(), interest -> {
                 long watches = interest.registrations.size();
                 if (interest.events == null) {
                     interest.events = new ArrayList<>(1);
                     touched.add(interest);
-                    room[0] -= watches * DELIVERY_BYTES;
+                    capacity[0] -= watches * DELIVERY_BYTES;
                 }
                 interest.events.add(event);
-                room[0] -= watches * REFERENCE_BYTES;
+                capacity[0] -= watches * REFERENCE_BYTES;
             });
         }
-        boolean fits = room[0] >= 0;
+        boolean fits = capacity[0] >= 0;
         for (var interest : touched) {
             if (fits && interest.events != null) add(interest, revision.revision(), interest.events, reached);
             interest.events = null;
@@ -146,15 +146,15 @@ final class WatcherGroup {
         return fits;
     }
 
-    private void add(Interest interest, long revision, List<Event> gathered, List<Listener> reached) {
+    private void add(Interest interest, long revision, List<Event> gathered, List<Subscriber> reached) {
         var events = List.copyOf(gathered);
         long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
         for (var registration : interest.registrations) {
-            var listener = registration.listener();
-            if (listener.deliveries.isEmpty()) reached.add(listener);
-            listener.deliveries.add(new Delivery(registration.number(), revision, events, bytes));
-            listener.deliveryBytes += bytes;
-            listener.routingBytes += routingBytes(events);
+            var subscriber = registration.subscriber();
+            if (subscriber.deliveries.isEmpty()) reached.add(subscriber);
+            subscriber.deliveries.add(new Delivery(registration.number(), revision, events, bytes));
+            subscriber.deliveryBytes += bytes;
+            subscriber.routingBytes += routingBytes(events);
             routingBytes += routingBytes(events);
         }
     }
@@ -164,16 +164,16 @@ final class WatcherGroup {
     }
 
     /** These deliveries of the listener are handled or dropped. */
-    void release(Listener listener, List<Delivery> deliveries) {
+    void release(Subscriber subscriber, List<Delivery> deliveries) {
         for (var delivery : deliveries) {
-            listener.routingBytes -= routingBytes(delivery.events());
+            subscriber.routingBytes -= routingBytes(delivery.events());
             routingBytes -= routingBytes(delivery.events());
         }
     }
 
     /** The stream of the listener has ended. */
-    void remove(Listener listener) {
-        leaveAll(listener);
-        routingBytes -= listener.routingBytes;
+    void remove(Subscriber subscriber) {
+        leaveAll(subscriber);
+        routingBytes -= subscriber.routingBytes;
     }
 }

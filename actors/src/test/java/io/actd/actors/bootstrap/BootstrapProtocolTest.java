@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.actd.actors.bootstrap.JoinMessage.Founder;
+import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,95 +23,96 @@ class BootstrapProtocolTest {
     }
 
     private static void ask(BootstrapProtocol asking, BootstrapProtocol asked) {
-        asking.heard(asking.round(), asked.answer());
+        asking.onResponse(asking.round(), asked.response());
     }
 
     @Test
-    void alone_isFoundedAtOnce() {
-        assertTrue(new BootstrapProtocol(CLUSTER, 1, 11, Set.of(1L)).isFounded());
+    void singleMember_bootstrapsAtOnce() {
+        assertTrue(new BootstrapProtocol(CLUSTER, 1, 11, Set.of(1L)).isBootstrapped());
     }
 
     @Test
-    void twoOfThree_doNotFound() {
+    void twoOfThree_doNotBootstrap() {
         var one = member(1, 11);
         var two = member(2, 12);
         for (int i = 0; i < 5; i++) {
             ask(one, two);
             ask(two, one);
         }
-        assertFalse(one.isFounded());
+        assertFalse(one.isBootstrapped());
         assertEquals(Set.of(3L), one.missing());
     }
 
     @Test
-    void allThree_foundTheSameHistory() {
+    void allThree_bootstrapTheSameIncarnation() {
         var members = List.of(member(1, 11), member(2, 12), member(3, 13));
         for (int i = 0; i < 3; i++)
             for (var asking : members) for (var other : members) if (asking != other) ask(asking, other);
-        assertEquals(1, members.stream().map(m -> m.history(0)).distinct().count());
+        assertEquals(1, members.stream().map(m -> m.incarnation(0)).distinct().count());
         assertEquals(
-                Map.of(1L, 11L, 2L, 12L, 3L, 13L), members.getFirst().history(0).initialDisks());
+                Map.of(1L, 11L, 2L, 12L, 3L, 13L),
+                members.getFirst().incarnation(0).initialDisks());
     }
 
     @Test
-    void answerToAnEarlierQuestion_doesNotCount() {
+    void responseFromEarlierRound_isIgnored() {
         var one = member(1, 11);
         int early = one.round();
-        one.heard(early, new Founder(CLUSTER, 2, 12, Map.of()));
-        one.heard(early, new Founder(CLUSTER, 3, 13, Map.of()));
+        one.onResponse(early, new Bootstrapping(CLUSTER, 2, 12, Map.of()));
+        one.onResponse(early, new Bootstrapping(CLUSTER, 3, 13, Map.of()));
         var all = Map.of(1L, 11L, 2L, 12L, 3L, 13L);
-        one.heard(early, new Founder(CLUSTER, 2, 12, all));
-        one.heard(early, new Founder(CLUSTER, 3, 13, all));
-        assertFalse(one.isFounded());
+        one.onResponse(early, new Bootstrapping(CLUSTER, 2, 12, all));
+        one.onResponse(early, new Bootstrapping(CLUSTER, 3, 13, all));
+        assertFalse(one.isBootstrapped());
     }
 
     @Test
-    void clusterThatTellsNoDisks_isNotTakenForThisOne() {
+    void clusterReportsNoDisks_isNotMistakenForThisOne() {
         var one = member(1, 11);
-        one.heardOfFounded(Map.of());
-        assertFalse(one.isFounded());
+        one.onPeerBootstrapped(Map.of());
+        assertFalse(one.isBootstrapped());
     }
 
     /** A member writes down what it has founded. As long as one member still has that, no other history is founded. */
     @Test
-    void disksAreLostAndProcessesDie_oneHistoryIsFounded() {
-        int founded = 0;
-        for (int seed = 0; seed < 2_000; seed++) founded += play(new SplittableRandom(seed));
-        assertTrue(founded > 1_000, "founded " + founded);
+    void diskLossesAndCrashes_bootstrapOneIncarnation() {
+        int bootstrapped = 0;
+        for (int seed = 0; seed < 2_000; seed++) bootstrapped += play(new SplittableRandom(seed));
+        assertTrue(bootstrapped > 1_000, "founded " + bootstrapped);
     }
 
-    private record Letter(BootstrapProtocol asking, int round, Founder answer) {}
+    private record InFlightResponse(BootstrapProtocol asking, int round, Bootstrapping response) {}
 
     /**
      * Plays one random run; returns 1 if a history was founded. A machine that starts again is a new object, on the old
      * disk or on a new one, so messages to its last process are lost.
      */
     private static int play(SplittableRandom random) {
-        var machines = new BootstrapProtocol[3];
+        var hosts = new BootstrapProtocol[3];
         var disks = new long[3];
         long lastDisk = 10;
         var written = new HashMap<Integer, Map<Long, Long>>();
-        var letters = new ArrayList<Letter>();
-        for (int i = 0; i < 3; i++) machines[i] = member(i + 1, disks[i] = ++lastDisk);
+        var inFlight = new ArrayList<InFlightResponse>();
+        for (int i = 0; i < 3; i++) hosts[i] = member(i + 1, disks[i] = ++lastDisk);
         for (int step = 0; step < 150; step++) {
             int i = random.nextInt(3);
             int j = random.nextInt(3);
             int what = random.nextInt(60);
             if (what == 0 && written.size() != 1) { // starts again, on a new disk
                 written.remove(i);
-                machines[i] = member(i + 1, disks[i] = ++lastDisk);
+                hosts[i] = member(i + 1, disks[i] = ++lastDisk);
             } else if (what == 1 && !written.containsKey(i)) { // starts again, on the same disk
-                machines[i] = member(i + 1, disks[i]);
+                hosts[i] = member(i + 1, disks[i]);
             } else if (what < 30 && i != j && !written.containsKey(i)) {
-                if (written.containsKey(j)) machines[i].heardOfFounded(written.get(j));
-                else letters.add(new Letter(machines[i], machines[i].round(), machines[j].answer()));
-            } else if (!letters.isEmpty()) {
-                var letter = letters.remove(random.nextInt(letters.size()));
-                letter.asking.heard(letter.round, letter.answer);
+                if (written.containsKey(j)) hosts[i].onPeerBootstrapped(written.get(j));
+                else inFlight.add(new InFlightResponse(hosts[i], hosts[i].round(), hosts[j].response()));
+            } else if (!inFlight.isEmpty()) {
+                var delivery = inFlight.remove(random.nextInt(inFlight.size()));
+                delivery.asking.onResponse(delivery.round, delivery.response);
             }
             for (int k = 0; k < 3; k++)
-                if (machines[k].isFounded() && random.nextInt(3) == 0)
-                    written.put(k, machines[k].history(0).initialDisks());
+                if (hosts[k].isBootstrapped() && random.nextInt(3) == 0)
+                    written.put(k, hosts[k].incarnation(0).initialDisks());
             assertTrue(Set.copyOf(written.values()).size() <= 1, written::toString);
         }
         return written.isEmpty() ? 0 : 1;

@@ -37,7 +37,7 @@ class DuplicateBootstrapDetectorTest {
     }
 
     @Test
-    void clusterWithALeader_isLive_howeverLateItMakesContact() {
+    void peerHasLeader_isLiveAtAnyAge() {
         age = Duration.ofDays(30);
         assertEquals(LIVE_CLUSTER, evidence());
     }
@@ -65,7 +65,7 @@ class DuplicateBootstrapDetectorTest {
     }
 
     @Test
-    void forcedOrRestoredHistory_neverStops() {
+    void forcedOrRestoredIncarnation_neverStops() {
         own = Incarnation.forced(5, 2_000);
         assertEquals(NONE, evidence());
     }
@@ -77,7 +77,7 @@ class DuplicateBootstrapDetectorTest {
     }
 
     @Test
-    void urlsThatWereOnlyAdded_countForAnOlderHistoryAlone() {
+    void urlsWereOnlyAdded_countOnlyForOlderIncarnation() {
         diskInOther = 0;
         assertEquals(LIVE_CLUSTER, evidence());
         other = Incarnation.forced(5, 3_000);

@@ -29,13 +29,13 @@ class IncarnationModelTest {
     private enum Rule {
         SECOND_BOOTSTRAP,
         KEEP_WRITES,
-        PEER_HISTORIES
+        PEER_INCARNATIONS
     }
 
     private enum Violation {
-        TWO_HISTORIES_SERVE,
+        TWO_INCARNATIONS_SERVE,
         WRITES_DISCARDED,
-        JOINED_DESPITE_ANOTHER_HISTORY
+        JOINED_DESPITE_ANOTHER_INCARNATION
     }
 
     @Test
@@ -45,29 +45,29 @@ class IncarnationModelTest {
 
     @Test
     void eachRuleLeftOut_causesItsViolation() {
-        assertEquals(Set.of(Violation.TWO_HISTORIES_SERVE), violations(Rule.SECOND_BOOTSTRAP));
+        assertEquals(Set.of(Violation.TWO_INCARNATIONS_SERVE), violations(Rule.SECOND_BOOTSTRAP));
         assertEquals(Set.of(Violation.WRITES_DISCARDED), violations(Rule.KEEP_WRITES));
-        assertEquals(Set.of(Violation.JOINED_DESPITE_ANOTHER_HISTORY), violations(Rule.PEER_HISTORIES));
+        assertEquals(Set.of(Violation.JOINED_DESPITE_ANOTHER_INCARNATION), violations(Rule.PEER_INCARNATIONS));
     }
 
     private static Set<Violation> violations(@Nullable Rule without) {
-        var found = new HashSet<Violation>();
-        for (int seed = 0; seed < WALKS; seed++) new Walk(seed, without, found).run();
-        return found;
+        var violations = new HashSet<Violation>();
+        for (int seed = 0; seed < WALKS; seed++) new Walk(seed, without, violations).run();
+        return violations;
     }
 
     private static final class Cluster {
-        final Incarnation history;
+        final Incarnation incarnation;
         final int size;
         boolean written;
 
-        Cluster(Incarnation history, int size) {
-            this.history = history;
+        Cluster(Incarnation incarnation, int size) {
+            this.incarnation = incarnation;
             this.size = size;
         }
     }
 
-    private static final class Machine {
+    private static final class Host {
         final String url;
         /** The history on its disk; null if the disk is empty. */
         @Nullable
@@ -79,7 +79,7 @@ class IncarnationModelTest {
         long startedSeconds;
         PeerIncarnations peers = new PeerIncarnations(List.of());
 
-        Machine(int number, Cluster cluster) {
+        Host(int number, Cluster cluster) {
             this.url = "http://m" + number + ":2380";
             this.cluster = cluster;
         }
@@ -92,38 +92,38 @@ class IncarnationModelTest {
     private static final class Walk {
         private final Random random;
         private final @Nullable Rule without;
-        private final Set<Violation> found;
-        private final List<Machine> machines = new ArrayList<>();
-        private final Machine first;
+        private final Set<Violation> violations;
+        private final List<Host> hosts = new ArrayList<>();
+        private final Host first;
         private long nowSeconds;
 
-        Walk(int seed, @Nullable Rule without, Set<Violation> found) {
+        Walk(int seed, @Nullable Rule without, Set<Violation> violations) {
             this.random = new Random(seed);
             this.without = without;
-            this.found = found;
+            this.violations = violations;
             var original = new Cluster(Incarnation.bootstrapped(Map.of(0L, -1L), 0), seed % 2 == 0 ? 3 : 5);
-            for (int i = 0; i < original.size; i++) machines.add(new Machine(i, original));
-            this.first = machines.getFirst();
+            for (int i = 0; i < original.size; i++) hosts.add(new Host(i, original));
+            this.first = hosts.getFirst();
         }
 
         void run() {
             for (int i = 0; i < STEPS; i++) step(any(), any());
-            machines.forEach(this::start);
-            machines.forEach(machine -> machine.hung = false);
-            machines.forEach(this::contactFirst);
-            long serving = machines.stream()
-                    .map(machine -> machine.cluster)
+            hosts.forEach(this::start);
+            hosts.forEach(host -> host.hung = false);
+            hosts.forEach(this::contactFirst);
+            long serving = hosts.stream()
+                    .map(host -> host.cluster)
                     .filter(this::hasLeader)
                     .distinct()
                     .count();
-            if (serving > 1) found.add(Violation.TWO_HISTORIES_SERVE);
+            if (serving > 1) violations.add(Violation.TWO_INCARNATIONS_SERVE);
         }
 
-        private Machine any() {
-            return machines.get(random.nextInt(machines.size()));
+        private Host any() {
+            return hosts.get(random.nextInt(hosts.size()));
         }
 
-        private void step(Machine a, Machine b) {
+        private void step(Host a, Host b) {
             nowSeconds += 1 + random.nextInt(20);
             switch (random.nextInt(40)) {
                 case 0 -> a.running = false;
@@ -131,7 +131,7 @@ class IncarnationModelTest {
                 case 2 -> replaceDisk(a, null);
                 case 3 -> {
                     if (random.nextInt(4) == 0)
-                        replaceDisk(a, new Cluster(Incarnation.forced(nowSeconds, nowSeconds * 1000), machines.size()));
+                        replaceDisk(a, new Cluster(Incarnation.forced(nowSeconds, nowSeconds * 1000), hosts.size()));
                 }
                 case 4, 5, 6, 7 -> start(a);
                 case 8, 9 -> a.hung = false;
@@ -143,38 +143,38 @@ class IncarnationModelTest {
             }
         }
 
-        private void replaceDisk(Machine machine, @Nullable Cluster content) {
-            machine.running = false;
-            machine.superseded = false;
-            machine.cluster = content;
+        private void replaceDisk(Host host, @Nullable Cluster content) {
+            host.running = false;
+            host.superseded = false;
+            host.cluster = content;
         }
 
-        private void start(Machine machine) {
-            if (machine.running) return;
-            machine.running = true;
-            machine.hung = false;
-            machine.startedSeconds = nowSeconds;
-            forgetPeers(machine);
-            if (machine == first && machine.cluster == null) {
-                machine.cluster = new Cluster(Incarnation.bootstrapped(Map.of(0L, nowSeconds), nowSeconds * 1000), 1);
+        private void start(Host host) {
+            if (host.running) return;
+            host.running = true;
+            host.hung = false;
+            host.startedSeconds = nowSeconds;
+            forgetPeers(host);
+            if (host == first && host.cluster == null) {
+                host.cluster = new Cluster(Incarnation.bootstrapped(Map.of(0L, nowSeconds), nowSeconds * 1000), 1);
             }
         }
 
-        private void forgetPeers(Machine machine) {
-            machine.peers = new PeerIncarnations(
-                    machines.stream().filter(m -> m != machine).map(m -> m.url).toList());
+        private void forgetPeers(Host host) {
+            host.peers = new PeerIncarnations(
+                    hosts.stream().filter(m -> m != host).map(m -> m.url).toList());
         }
 
         private boolean hasLeader(@Nullable Cluster cluster) {
             return cluster != null
                     && 2
-                                    * machines.stream()
+                                    * hosts.stream()
                                             .filter(m -> m.cluster == cluster && m.responds())
                                             .count()
                             > cluster.size;
         }
 
-        private void contactFirst(Machine sender) {
+        private void contactFirst(Host sender) {
             var own = first.cluster;
             var other = sender.cluster;
             if (without == Rule.SECOND_BOOTSTRAP || own == null || other == null) return;
@@ -182,56 +182,57 @@ class IncarnationModelTest {
             var members = IntStream.range(0, other.size)
                     .mapToObj(i -> Member.newBuilder()
                             .setID(i)
-                            .addPeerURLs(machines.get(i).url)
+                            .addPeerURLs(hosts.get(i).url)
                             .addClientURLs("published")
                             .build())
                     .toList();
             var response = new Described(
-                    new ClusterDescription(CLUSTER_ID, "", members, other.history, Map.of()),
+                    new ClusterDescription(CLUSTER_ID, "", members, other.incarnation, Map.of()),
                     false,
                     false,
                     hasLeader(other),
                     nowSeconds - sender.startedSeconds);
             var voters = own.size == 1 ? Set.of(0L) : Set.of(0L, 1L, 2L);
-            var age = Duration.ofMillis(nowSeconds * 1000 - own.history.sinceMillis());
-            var evidence = new DuplicateBootstrapDetector(CLUSTER_ID, own.history, 1, voters, Set.of(first.url), age)
+            var age = Duration.ofMillis(nowSeconds * 1000 - own.incarnation.sinceMillis());
+            var evidence = new DuplicateBootstrapDetector(
+                            CLUSTER_ID, own.incarnation, 1, voters, Set.of(first.url), age)
                     .evidence(response);
             if (evidence == DuplicateBootstrapDetector.Evidence.NONE) return;
             if (own.written && without != Rule.KEEP_WRITES) {
                 first.superseded = evidence == DuplicateBootstrapDetector.Evidence.LIVE_CLUSTER;
                 return;
             }
-            if (own.written) found.add(Violation.WRITES_DISCARDED);
+            if (own.written) violations.add(Violation.WRITES_DISCARDED);
             first.cluster = null;
             first.startedSeconds = nowSeconds;
             forgetPeers(first);
         }
 
-        private void request(Machine empty, Machine peer) {
+        private void request(Host empty, Host peer) {
             if (empty == peer || empty.cluster != null || !empty.responds()) return;
             if (!peer.running || peer.superseded) {
-                empty.peers.unreachable(peer.url, "refused");
+                empty.peers.onUnreachable(peer.url, "refused");
                 return;
             }
-            empty.peers.connected(peer.url);
+            empty.peers.onConnected(peer.url);
             if (peer.hung) {
-                if (random.nextBoolean()) empty.peers.timedOut(peer.url, "timeout");
+                if (random.nextBoolean()) empty.peers.onTimeout(peer.url, "timeout");
                 return;
             }
             var offered = peer.cluster;
-            empty.peers.responded(peer.url, offered == null ? 0 : offered.history.id());
+            empty.peers.onResponse(peer.url, offered == null ? 0 : offered.incarnation.id());
             if (offered == null || offered.size == 1) return;
-            if (without != Rule.PEER_HISTORIES && !empty.peers.mayJoin(offered.history.id(), hasLeader(offered)))
+            if (without != Rule.PEER_INCARNATIONS && !empty.peers.mayJoin(offered.incarnation.id(), hasLeader(offered)))
                 return;
-            if (machines.stream().anyMatch(other -> wasOverlooked(other, empty, offered))) {
-                found.add(Violation.JOINED_DESPITE_ANOTHER_HISTORY);
+            if (hosts.stream().anyMatch(other -> wasOverlooked(other, empty, offered))) {
+                violations.add(Violation.JOINED_DESPITE_ANOTHER_INCARNATION);
             }
             empty.cluster = offered;
             empty.startedSeconds = nowSeconds;
         }
 
         /** Whether a peer has accepted connections with another history ever since the empty machine started. */
-        private boolean wasOverlooked(Machine peer, Machine empty, Cluster joined) {
+        private boolean wasOverlooked(Host peer, Host empty, Cluster joined) {
             boolean listened = peer.running && !peer.superseded && peer.startedSeconds < empty.startedSeconds;
             return listened && peer.cluster != null && peer.cluster != joined && !hasLeader(joined);
         }

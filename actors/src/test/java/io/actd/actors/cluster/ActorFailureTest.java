@@ -1,6 +1,6 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +28,7 @@ class ActorFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"watch-hub", "lessor", "forwarder", "publisher", "auto-compactor"})
-    void exceptions_areSurvivedByWhoCanBeginAnew(String actor) {
+    void restartableActorThrows_memberKeepsServing(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
@@ -53,7 +53,7 @@ class ActorFailureTest {
     /** An actor of the network loses the message at hand, and the rules send it again. */
     @ParameterizedTest
     @ValueSource(strings = {"peer", "cluster-view"})
-    void exceptions_areSurvivedByThoseWhoSpeakToPeers(String actor) {
+    void networkActorThrows_memberKeepsServing(String actor) {
         try (var cluster = TestCluster.overSockets(dir, 1024)) {
             var member = cluster.member(1);
             var failures = new AtomicInteger();
@@ -82,7 +82,7 @@ class ActorFailureTest {
                 "applier"
             })
     @Tag("soak")
-    void errors_endTheMember_whichSaysWhy(String actor) {
+    void actorThrowsError_memberExitsWithTheCause(String actor) {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var member = cluster.member(1);
             var now = new AtomicBoolean();
@@ -96,10 +96,10 @@ class ActorFailureTest {
             now.set(true);
             cluster.member(2)
                     .put("k", "meanwhile"); // something to do for all members; its leader may be the one that ends
-            assertEquals(ExitReason.FAILED, answered(api.ended().toCompletableFuture()));
+            assertEquals(ExitReason.FAILED, awaitResult(api.whenExited().toCompletableFuture()));
             var reason = reasons(Objects.requireNonNull(api.failure()));
             assertTrue(reason.contains("failpoint actor-" + actor + " reached"), reason);
-            member.awaitEnd();
+            member.awaitExit();
             TestCluster.await("the others", () -> cluster.leader() != member);
             ok(cluster.leader().put("k", "after"));
         }

@@ -1,7 +1,7 @@
 package io.actd.actors.cluster;
 
+import static io.actd.actors.cluster.TestMember.assertRejected;
 import static io.actd.actors.cluster.TestMember.ok;
-import static io.actd.actors.cluster.TestMember.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,16 +21,16 @@ class ClusterLeaseTest {
     Path dir;
 
     @Test
-    void leaseOfAFollower_isKeptAliveThere_andExpiresOnce() { // spec L-5, L-10, L-13, L-16
+    void leaseRenewedThroughFollower_expiresOnce() { // spec L-5, L-10, L-13, L-16
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 2));
             ok(follower.put("leased", "v", 7));
             for (int i = 0; i < 3; i++) {
-                var answer = follower.keepAlive(7);
-                assertEquals(2, answer.getTTL());
-                assertEquals(follower.id, answer.getHeader().getMemberId()); // spec H-1
-                assertEquals(2, answer.getHeader().getRevision()); // spec H-2
+                var response = follower.keepAlive(7);
+                assertEquals(2, response.getTTL());
+                assertEquals(follower.id, response.getHeader().getMemberId()); // spec H-1
+                assertEquals(2, response.getHeader().getRevision()); // spec H-2
             }
             var left = follower.timeToLive(7);
             assertEquals(2, left.getGrantedTTL());
@@ -47,38 +47,39 @@ class ClusterLeaseTest {
     }
 
     @Test
-    void followerIsAskedForTheKeys_listsThemItself() { // spec L-16
+    void followerAskedForKeys_listsThemLocally() { // spec L-16
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             ok(cluster.leader().put("k".repeat(2000), "v", 7));
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderAnswer answer
-                    && answer.response().size() > 2000);
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderResponse response
+                    && response.response().size() > 2000);
             assertEquals(2000, follower.timeToLive(7).getKeys(0).size());
         }
     }
 
     @Test
-    void answerThatIsLost_isAskedForAgain() { // spec L-13
+    void responseIsLost_requestIsResent() { // spec L-13
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             var lost = new AtomicInteger();
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderAnswer && lost.getAndIncrement() == 0);
+            cluster.network.drop(
+                    message -> message instanceof PeerMessage.LeaderResponse && lost.getAndIncrement() == 0);
             assertEquals(60, follower.keepAlive(7).getTTL());
             assertEquals(2, lost.get());
         }
     }
 
     @Test
-    void revocation_isTheLeadersOfItsTerm_andIsNotPassedOn() { // faults L1
+    void revocationOutsideLeadersTerm_isRejectedNotForwarded() { // faults L1
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             ok(leader.grant(7, 60));
             long term = leader.api().status().term();
-            refused(EtcdError.LEADER_CHANGED, leader.revoke(term - 1, 7));
-            refused(EtcdError.LEADER_CHANGED, cluster.follower().revoke(term, 7));
-            assertEquals(1, leader.work.count("proposal failed"));
+            assertRejected(EtcdError.LEADER_CHANGED, leader.revoke(term - 1, 7));
+            assertRejected(EtcdError.LEADER_CHANGED, cluster.follower().revoke(term, 7));
+            assertEquals(1, leader.metrics.count("proposal failed"));
             assertEquals(60, leader.keepAlive(7).getTTL());
             ok(leader.revoke(term, 7));
             assertEquals(0, cluster.follower().keepAlive(7).getTTL());
@@ -87,7 +88,7 @@ class ClusterLeaseTest {
 
     @Test
     @Tag("soak")
-    void nextLeader_goesOnFromTheRemainingLife() { // spec L-6, L-7
+    void leaderChanges_nextContinuesFromRemainingTtl() { // spec L-6, L-7
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             ok(cluster.follower().grant(7, 60));
@@ -115,14 +116,14 @@ class ClusterLeaseTest {
     }
 
     @Test
-    void keepAliveWhileTheLeaderChanges_isAnsweredByTheNext() { // spec L-6, L-12
+    void keepAliveDuringLeaderChange_isServedByNextLeader() { // spec L-6, L-12
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
             ok(follower.grant(7, 60));
             cluster.isolate(leader);
-            var answer = follower.keepAliveLater(7); // sent to a leader that does not get it
-            ok(answer);
+            var response = follower.keepAliveLater(7); // sent to a leader that does not get it
+            ok(response);
             cluster.network.heal();
             assertEquals(60, leader.keepAlive(7).getTTL());
         }

@@ -1,6 +1,6 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,7 +46,7 @@ class ClusterSnapshotTest {
     private final AtomicInteger chunks = new AtomicInteger();
 
     /** Cuts the peer off for more than two checks of the quorum. After that no leader keeps log for it. */
-    private static void loseSightOf(TestCluster cluster, TestMember peer) {
+    private static void disconnect(TestCluster cluster, TestMember peer) {
         var heartbeats = new AtomicInteger();
         cluster.network.drop(message -> {
             boolean dropped = message.from() == peer.id || message.to() == peer.id;
@@ -59,19 +59,19 @@ class ClusterSnapshotTest {
 
     /** Writes in batches that are shorter than a segment of the log. */
     private static void write(TestMember member, int puts) {
-        var answers = new ArrayList<CompletableFuture<Outcome>>();
+        var responses = new ArrayList<CompletableFuture<Outcome>>();
         for (int i = 0; i < puts; i++) {
-            answers.add(member.put("k" + i % 100, "v" + i));
-            if (i % 100 == 99) answers.forEach(TestMember::ok);
+            responses.add(member.put("k" + i % 100, "v" + i));
+            if (i % 100 == 99) responses.forEach(TestMember::ok);
         }
-        answers.forEach(TestMember::ok);
+        responses.forEach(TestMember::ok);
     }
 
     @Test
-    void memberMissedMoreThanIsInMemory_isSentItFromTheLogOnDisk() {
+    void followerLagsBeyondMemoryLog_catchesUpFromWal() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
-            loseSightOf(cluster, follower);
+            disconnect(cluster, follower);
             var leader = cluster.leaderAmong(cluster.without(follower));
             write(leader, LESS_THAN_ON_DISK);
             leader.awaitShortLog();
@@ -82,7 +82,7 @@ class ClusterSnapshotTest {
     }
 
     private static void leaveBehind(TestCluster cluster, TestMember peer) {
-        loseSightOf(cluster, peer);
+        disconnect(cluster, peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
         write(leader, MORE_THAN_KEPT);
         leader.awaitShortLog();
@@ -91,10 +91,10 @@ class ClusterSnapshotTest {
     /** Heals the network, and counts the chunks from now on. */
     private void heal(TestCluster cluster) {
         cluster.network.heal();
-        seeing(cluster, message -> false);
+        countChunks(cluster, message -> false);
     }
 
-    private void seeing(TestCluster cluster, Predicate<PeerMessage> dropped) {
+    private void countChunks(TestCluster cluster, Predicate<PeerMessage> dropped) {
         cluster.network.drop(message -> {
             if (message instanceof SnapshotChunk) chunks.incrementAndGet();
             return dropped.test(message);
@@ -103,7 +103,7 @@ class ClusterSnapshotTest {
 
     /** Cuts the peer off while the store grows to a dozen chunks. */
     private static void leaveFarBehind(TestCluster cluster, TestMember peer) {
-        loseSightOf(cluster, peer);
+        disconnect(cluster, peer);
         var leader = cluster.leaderAmong(cluster.without(peer));
         var value = "v".repeat(1 << 16);
         for (int i = 0; i < 48; i++) ok(leader.put("large" + i, value));
@@ -127,7 +127,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void senderFails_theStoreIsSentAgain() {
+    void senderFails_snapshotIsResent() {
         try (var cluster = TestCluster.ofVersions(dir, VERSION, VERSION, VERSION)) {
             var failures = new AtomicInteger();
             for (var member : cluster.all()) {
@@ -149,7 +149,7 @@ class ClusterSnapshotTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("soak")
-    void leaderDiesOrStopsHalfway_theNextOneSendsItsOwnStore_andNothingIsLeftOfTheFirst(boolean stops) {
+    void leaderExitsMidTransfer_nextLeaderSendsItsSnapshot(boolean stops) {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             sendHalf(cluster, follower);
@@ -168,7 +168,7 @@ class ClusterSnapshotTest {
 
     @Test
     @Tag("soak")
-    void receiverDiesHalfway_isSentTheStoreAnew_andNothingIsLeftOfTheFirst() {
+    void receiverCrashesMidTransfer_getsNewSnapshotAndDropsPartialOne() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             sendHalf(cluster, follower);
@@ -202,26 +202,26 @@ class ClusterSnapshotTest {
                 SnapshotFailpoints.BEFORE_DELETE
             })
     @Tag("soak")
-    void diesWhileInstalling_startsAgain_andCatchesUp(String failpoint) { // D17
+    void crashDuringInstall_restartsAndCatchesUp(String failpoint) { // D17
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             leaveBehind(cluster, follower);
-            var died = new AtomicBoolean();
+            var crashed = new AtomicBoolean();
             // The first store to be deleted is a leftover, if there is one; the second is the store that was replaced.
             var left = new AtomicInteger(failpoint.equals(SnapshotFailpoints.BEFORE_DELETE) ? 1 : 0);
             Runnable arm = () -> follower.failpoints.arm(failpoint, name -> {
                 if (left.getAndDecrement() > 0) return;
-                died.set(true);
+                crashed.set(true);
                 throw new FailpointException(name);
             });
             // The log is written all the time, but this test needs the writes after the copy has arrived.
             boolean ofTheLog = WalFailpoints.ALL.contains(failpoint);
             if (!ofTheLog) arm.run();
-            seeing(cluster, message -> {
-                if (ofTheLog && !died.get() && message instanceof SnapshotAck ack && ack.complete()) arm.run();
+            countChunks(cluster, message -> {
+                if (ofTheLog && !crashed.get() && message instanceof SnapshotAck ack && ack.complete()) arm.run();
                 return false;
             });
-            TestCluster.await("died at " + failpoint, died::get);
+            TestCluster.await("died at " + failpoint, crashed::get);
             follower.kill();
             follower.failpoints.disarm(failpoint);
             follower.start();
@@ -231,7 +231,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void joiningMember_isSentWhatTheLogHasForgotten() { // spec OP-36
+    void memberJoinsAfterLogCompaction_getsSnapshot() { // spec OP-36
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             write(leader, MORE_THAN_KEPT);
@@ -244,7 +244,8 @@ class ClusterSnapshotTest {
                     .build())));
             var joined = cluster.join(4);
             TestCluster.await(
-                    "promoted", () -> answered(leader.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
+                    "promoted",
+                    () -> awaitResult(leader.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
             assertTrue(chunks.get() > 0);
             ok(joined.put("k", "by the new one"));
             cluster.assertAllEqual();
@@ -255,7 +256,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void restartedLeader_whoseLogBeginsAtItsMark_sendsTheStore() {
+    void restartedLeaderLacksEntries_sendsSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             var others = cluster.without(follower);
@@ -274,11 +275,11 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void slowButAlive_isSentNoStore() {
+    void slowButConnectedFollower_getsNoSnapshot() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
-            seeing(
+            countChunks(
                     cluster,
                     message -> message.to() == follower.id
                             && message instanceof PeerMessage.Raft raft
@@ -292,7 +293,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void writesAndCompactionGoOnMeanwhile() { // D4
+    void writesAndCompactionDuringTransfer_followerCatchesUp() { // D4
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
@@ -313,7 +314,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void leasesGrantedMeanwhile_areThere_andItsOwnOnceItLeads() { // D9, spec L-6
+    void leasesChangedDuringPartition_areServedOnceFollowerLeads() { // D9, spec L-6
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
@@ -331,7 +332,7 @@ class ClusterSnapshotTest {
     }
 
     @Test
-    void watchOfAMemberThatWasAway_getsWhatItMissed_once() { // W1, W2, spec W-31
+    void watchOnLaggingFollower_getsMissedEventsOnce() { // W1, W2, spec W-31
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();

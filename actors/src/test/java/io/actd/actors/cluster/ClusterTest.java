@@ -1,8 +1,8 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.assertRejected;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
-import static io.actd.actors.cluster.TestMember.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,22 +32,22 @@ class ClusterTest {
     Path dir;
 
     @Test
-    void eachMember_reportsWhatItApplies_andTheLeaderHowFarItsPeersAre() { // spec operations.md §8.1, §8.3
+    void commandsApplied_areRecordedWithPeerRoundTrips() { // spec operations.md §8.1, §8.3
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.put("k", "v"));
-            refused(EtcdError.LEASE_NOT_FOUND, follower.put("k", "v", 77));
+            assertRejected(EtcdError.LEASE_NOT_FOUND, follower.put("k", "v", 77));
             cluster.assertAllEqual();
-            cluster.awaitAll("both puts", m -> m.work.count("Put") == 1 && m.work.count("Put refused") == 1);
+            cluster.awaitAll("both puts", m -> m.metrics.count("Put") == 1 && m.metrics.count("Put refused") == 1);
             var leader = cluster.leader();
             var peers = cluster.without(leader).stream().map(m -> m.id).collect(Collectors.toSet());
-            TestCluster.await("both timed", () -> leader.work.timedPeers.equals(peers));
+            TestCluster.await("both timed", () -> leader.metrics.timedPeers.equals(peers));
         }
     }
 
     @Test
     @Tag("soak")
-    void heirStops_theNextIsAsked_andNobodyIsWaitedFor() { // spec OP-62
+    void transfereeStops_nextIsTriedWithoutWaiting() { // spec OP-62
         try (var cluster = TestCluster.ofThree(dir, Duration.ofSeconds(5))) {
             var leader = cluster.leader();
             var asked = new CopyOnWriteArrayList<Long>();
@@ -62,13 +62,13 @@ class ClusterTest {
             cluster.member(asked.getFirst()).stop();
             TestCluster.await("second heir", () -> asked.size() == 2);
             cluster.member(asked.getLast()).stop();
-            answered(stopped);
+            awaitResult(stopped);
             cluster.all().forEach(TestMember::start);
         }
     }
 
     @Test
-    void publicationIsLost_memberPublishesAgain_withoutWaitingForItsTimeout() { // spec M-2
+    void publishProposalIsLost_isRetriedBeforeRequestTimeout() { // spec M-2
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             follower.stop();
@@ -78,15 +78,15 @@ class ClusterTest {
                     && raft.message() instanceof Message.ForwardedProposal
                     && !lost.getAndSet(true));
             follower.start();
-            answered(follower.ready());
+            awaitResult(follower.ready());
             assertTrue(lost.get());
-            assertEquals(0, follower.work.count("proposal failed"));
+            assertEquals(0, follower.metrics.count("proposal failed"));
         }
     }
 
     /** Messages are lost as in a connection that breaks. */
     @Test
-    void proposalLostOnTheWay_isSaidAgain() {
+    void forwardedProposalIsLost_isResentAndAppliedOnce() {
         try (var cluster = TestCluster.ofThree(dir)) {
             cluster.awaitAll(
                     "all can do it", member -> member.api().state().members().allows(Feature.PROPOSALS_REPEATED));
@@ -95,7 +95,7 @@ class ClusterTest {
             long revision = follower.api().state().store().revision();
             var lost = new AtomicInteger();
             cluster.network.drop(message -> message.from() == follower.id
-                    && (message instanceof PeerMessage.Repeated
+                    && (message instanceof PeerMessage.RepeatedProposal
                             || message instanceof PeerMessage.Raft raft
                                     && raft.message() instanceof Message.ForwardedProposal)
                     && lost.incrementAndGet() <= 2);
@@ -106,25 +106,25 @@ class ClusterTest {
     }
 
     @Test
-    void proposalThatNeverLeft_isProposedAgain() {
+    void unsentProposal_isProposedAgain() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             ok(follower.put("k", "first"));
             long revision = follower.api().state().store().revision();
-            var refused = new AtomicInteger();
-            cluster.network.refuse(message -> message.from() == follower.id
+            var rejected = new AtomicInteger();
+            cluster.network.reject(message -> message.from() == follower.id
                     && message instanceof PeerMessage.Raft raft
                     && raft.message() instanceof Message.ForwardedProposal
-                    && refused.incrementAndGet() <= 3);
+                    && rejected.incrementAndGet() <= 3);
             ok(follower.put("k", "second"));
-            assertTrue(refused.get() > 3);
-            assertEquals(0, follower.work.count("proposal failed"));
+            assertTrue(rejected.get() > 3);
+            assertEquals(0, follower.metrics.count("proposal failed"));
             assertEquals(revision + 1, follower.api().state().store().revision());
         }
     }
 
     @Test
-    void founders_electOne_publishAll_andDecideTheVersion() { // spec M-2, MT-17, OP-31
+    void newCluster_electsPublishesAndSetsVersion() { // spec M-2, MT-17, OP-31
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             assertTrue(leader.api().status().isLeader());
@@ -137,7 +137,7 @@ class ClusterTest {
     }
 
     @Test
-    void putAtAnyMember_isVisibleEverywhere_toLinearizableReads() { // spec RG-1
+    void putAtAnyMember_isVisibleToLinearizableReadsEverywhere() { // spec RG-1
         try (var cluster = TestCluster.ofThree(dir)) {
             for (var writer : cluster.all()) {
                 for (var reader : cluster.all()) {
@@ -148,14 +148,15 @@ class ClusterTest {
                     assertEquals(value, reader.valueOf(key));
                 }
             }
-            var answers = new ArrayList<CompletableFuture<Outcome>>();
-            for (int i = 0; i < 3000; i++) answers.add(cluster.member(1 + i % 3).put("many" + i % 50, "v" + i));
-            for (var answer : answers) ok(answer);
+            var responses = new ArrayList<CompletableFuture<Outcome>>();
+            for (int i = 0; i < 3000; i++)
+                responses.add(cluster.member(1 + i % 3).put("many" + i % 50, "v" + i));
+            for (var response : responses) ok(response);
         }
     }
 
     @Test
-    void leaderCutOff_anotherOneLeads_andNothingOldIsRead() { // spec RG-1, RG-3
+    void leaderIsPartitioned_servesNoStaleRead() { // spec RG-1, RG-3
         try (var cluster = TestCluster.ofThree(dir)) {
             var old = cluster.leader();
             var others = cluster.without(old);
@@ -170,7 +171,7 @@ class ClusterTest {
             assertFalse(lateRead.isDone(), "a leader that is cut off can not confirm a read");
 
             cluster.network.heal();
-            refused(EtcdError.LEADER_CHANGED, lateRead);
+            assertRejected(EtcdError.LEADER_CHANGED, lateRead);
             ok(heldWrite); // it was never sent to a leader before
             assertEquals("held", old.valueOf("k"));
         }
@@ -178,20 +179,20 @@ class ClusterTest {
 
     @Test
     @Tag("soak")
-    void leaderThatStaysCutOff_refusesItsClientsAfterT() { // spec LM-1, RG-3, errors.md §6
+    void leaderStaysPartitioned_failsRequestsAfterTimeout() { // spec LM-1, RG-3, errors.md §6
         try (var cluster = TestCluster.ofThree(dir)) {
             var old = cluster.leader();
             cluster.isolate(old);
             var appended = old.put("k", "appended but never committed");
             TestCluster.await(
                     "the old leader steps down", () -> !old.api().status().hasLeader());
-            var held = old.put("k", "never handed to the rules");
+            var states = old.put("k", "never handed to the rules");
             var read = old.get("k");
             var keepAlive = old.keepAliveLater(7);
-            refused(EtcdError.TIMEOUT, appended);
-            refused(EtcdError.NO_LEADER, keepAlive);
-            refused(EtcdError.DEADLINE_EXCEEDED, held);
-            refused(EtcdError.TIMEOUT, read);
+            assertRejected(EtcdError.TIMEOUT, appended);
+            assertRejected(EtcdError.NO_LEADER, keepAlive);
+            assertRejected(EtcdError.DEADLINE_EXCEEDED, states);
+            assertRejected(EtcdError.TIMEOUT, read);
             cluster.network.heal();
             cluster.leader();
             assertEquals("", old.valueOf("k")); // refused writes are not proposed later
@@ -199,7 +200,7 @@ class ClusterTest {
     }
 
     @Test
-    void followerCutOff_catchesUp() {
+    void partitionedFollower_catchesUp() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
@@ -215,23 +216,23 @@ class ClusterTest {
      * again.
      */
     @Test
-    void queuesToPeersOverflow_isCounted_andEverybodyHasEverything() {
+    void peerQueueOverflows_isCountedAndNothingIsLost() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 2)) {
             cluster.assertAllEqual();
             var leader = cluster.leader();
-            int before = leader.work.count("send failed"); // from the time before the others had started
+            int before = leader.metrics.count("send failed"); // from the time before the others had started
             TestCluster.await("overflow", () -> {
-                var answers = new ArrayList<CompletableFuture<Outcome>>();
-                for (int i = 0; i < 500; i++) answers.add(leader.put("k" + i % 50, "v" + i));
-                answers.forEach(TestMember::ok);
-                return leader.work.count("send failed") > before;
+                var responses = new ArrayList<CompletableFuture<Outcome>>();
+                for (int i = 0; i < 500; i++) responses.add(leader.put("k" + i % 50, "v" + i));
+                responses.forEach(TestMember::ok);
+                return leader.metrics.count("send failed") > before;
             });
             for (var member : cluster.all()) assertEquals("v499", member.valueOf("k49"));
         }
     }
 
     @Test
-    void stopOfAll_andStartFromFiles() {
+    void allMembersRestart_keepTheirData() {
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.follower().put("k", "v"));
             for (var member : cluster.all()) {

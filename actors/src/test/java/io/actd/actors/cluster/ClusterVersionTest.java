@@ -26,7 +26,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void oneOlderMember_holdsTheVersionBack_untilItIsUpgraded() {
+    void olderMember_holdsVersionBackUntilUpgraded() {
         try (var cluster = TestCluster.ofVersions(dir, "3.6.0", "3.6.4", "3.5.1")) {
             cluster.all().forEach(TestMember::start);
             awaitVersion(cluster, "3.5.0");
@@ -44,7 +44,7 @@ class ClusterVersionTest {
      * others.
      */
     @Test
-    void memberThatIsAway_holdsTheVersionBack() {
+    void disconnectedMember_holdsVersionBack() {
         var now = ServerVersion.CURRENT.toString();
         try (var cluster = TestCluster.ofVersions(dir, now, "3.6.0", now)) {
             cluster.all().forEach(TestMember::start);
@@ -64,7 +64,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void memberNeverSeen_keepsANewClusterAtTheLowest_untilItComes() {
+    void memberNeverSeen_keepsLowestVersionUntilItStarts() {
         try (var cluster = TestCluster.ofVersions(dir, "3.6.0", "3.6.0", "3.6.0")) {
             cluster.member(1).start();
             cluster.member(2).start();
@@ -75,7 +75,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void memberAddedButNotStarted_doesNotTakeTheVersionBack() {
+    void memberAddedButNotStarted_doesNotLowerVersion() {
         try (var cluster = TestCluster.ofThree(dir)) {
             awaitVersion(cluster, "3.7.0");
             var url = List.of(TestCluster.urlOf(4));
@@ -95,11 +95,11 @@ class ClusterVersionTest {
             awaitVersion(cluster, "3.7.0");
             cluster.member(2).stop();
             var older = cluster.startAs(2, "3.5.0");
-            var refused = assertThrows(CompletionException.class, older::api);
+            var rejected = assertThrows(CompletionException.class, older::api);
             assertTrue(
-                    refused.getMessage()
+                    rejected.getMessage()
                             .contains("invalid downgrade; server version is lower than determined cluster version"),
-                    refused::getMessage);
+                    rejected::getMessage);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -37,8 +37,8 @@ class ClusterWatchTest {
             member.api().watchHub().tell(new WatchHub.Open(watcher, watcher.stream));
             var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
             var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-            answered(watcher.stream).tell(new WatchStream.Request(request, () -> {}));
-            answered(watcher.created);
+            awaitResult(watcher.stream).tell(new WatchStream.Request(request, () -> {}));
+            awaitResult(watcher.created);
             return watcher;
         }
 
@@ -53,13 +53,13 @@ class ClusterWatchTest {
         }
 
         @Override
-        public void fail(EtcdError refusal) {
-            created.completeExceptionally(new AssertionError(refusal.text()));
+        public void fail(EtcdError error) {
+            created.completeExceptionally(new AssertionError(error.text()));
         }
     }
 
     @Test
-    void watchOfAFollower_seesEachWriteOnce_alsoWhenItWasCutOffMeanwhile() { // spec W-16
+    void followerIsPartitioned_itsWatchSeesEachWriteOnce() { // spec W-16
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();

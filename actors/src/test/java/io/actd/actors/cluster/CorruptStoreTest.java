@@ -1,6 +1,6 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.corruption.CorruptionCheckSettings;
 import io.actd.actors.peer.PeerMessage.SnapshotChunk;
-import io.actd.actors.peer.PeerMessage.StoreWanted;
+import io.actd.actors.peer.PeerMessage.SnapshotRequest;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.Feature;
 import io.actd.protocol.Outcome;
@@ -52,7 +52,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    void storesAreCompared_corruptFollowerGetsTheLeaders_whileAllWrite() { // spec OP-102
+    void corruptFollowerDuringWrites_isRepairedFromLeader() { // spec OP-102
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
             var follower = cluster.follower();
@@ -69,7 +69,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    void nobodyWrites_corruptLeaderLetsAnotherLead_andGetsItsStore() {
+    void corruptLeaderWithoutWrites_transfersLeadershipAndIsRepaired() {
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
             var member = cluster.follower();
@@ -77,7 +77,7 @@ class CorruptStoreTest {
             cluster.network.drop(message -> message instanceof SnapshotChunk);
             member.start();
             TestCluster.await("found", member::isCorrupt);
-            answered(cluster.leaderAmong(cluster.without(member)).transferTo(member.id));
+            awaitResult(cluster.leaderAmong(cluster.without(member)).transferTo(member.id));
             cluster.network.heal();
             awaitRepair(member);
             TestCluster.await("another leads", () -> cluster.leader() != member);
@@ -85,7 +85,7 @@ class CorruptStoreTest {
     }
 
     @Test
-    void startsAgainBeforeItIsRepaired_isStillCorrupt_untilItIs() {
+    void restartBeforeRepair_staysCorruptUntilRepaired() {
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
             ok(cluster.leader().put("k", "v"));
             var follower = cluster.follower();
@@ -97,7 +97,7 @@ class CorruptStoreTest {
             cluster.network.close(follower.id);
             var asked = new AtomicBoolean();
             cluster.network.drop(message -> {
-                if (message instanceof StoreWanted) asked.set(true);
+                if (message instanceof SnapshotRequest) asked.set(true);
                 return message instanceof SnapshotChunk;
             });
             follower.start();
@@ -110,7 +110,7 @@ class CorruptStoreTest {
 
     @Test
     @Tag("soak")
-    void hashesOfCompactionsAreCompared() { // spec OP-103
+    void compactionHashesDiffer_followerIsRepaired() { // spec OP-103
         try (var cluster = TestCluster.ofThree(dir, COMPACTIONS)) {
             var leader = cluster.leader();
             ok(leader.put("k", "v"));
@@ -129,7 +129,7 @@ class CorruptStoreTest {
     @Test
     void noTwoMembersAgree_alarmStopsWrites() { // spec OP-102, MT-8
         try (var cluster = TestCluster.ofThree(dir, STORES)) {
-            cluster.unequalAtTheEnd("nobody knows who is right");
+            cluster.allowDivergence("nobody knows who is right");
             ok(cluster.leader().put("k", "v"));
             var followers = cluster.followers();
             // While both followers are away there is no majority, and so no verdict about the first one.
@@ -138,12 +138,12 @@ class CorruptStoreTest {
             followers.forEach(TestMember::start);
             var leader = cluster.leader();
             TestCluster.await("alarm", () -> leader.api().state().alarms().any(AlarmType.CORRUPT));
-            assertEquals(Outcome.failure(EtcdError.CORRUPT), answered(leader.put("k", "v2")));
+            assertEquals(Outcome.failure(EtcdError.CORRUPT), awaitResult(leader.put("k", "v2")));
         }
     }
 
     @Test
-    void corruptStore_isReplacedBeforeItsMemberServes() { // spec OP-101
+    void corruptStoreAtStart_isReplacedBeforeServing() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
             ok(cluster.leader().put("k", "v"));
             var follower = cluster.follower();
@@ -156,16 +156,17 @@ class CorruptStoreTest {
 
     @Test
     @Tag("soak")
-    void noMajoritySaysWhichIsRight_memberDoesNotServe() { // spec OP-101
+    void noMajorityAtStart_memberDoesNotServe() { // spec OP-101
         try (var cluster = TestCluster.ofThree(dir, BEFORE_SERVING)) {
-            cluster.unequalAtTheEnd("nobody knows who is right");
+            cluster.allowDivergence("nobody knows who is right");
             ok(cluster.leader().put("k", "v"));
             var followers = cluster.followers();
             stopAndCorrupt(cluster, followers.get(0), "wrong");
             stopAndCorrupt(cluster, followers.get(1), "wrong, too");
             followers.forEach(TestMember::start);
             var failure = assertThrows(
-                    CompletionException.class, () -> answered(followers.get(0).ready()));
+                    CompletionException.class,
+                    () -> awaitResult(followers.get(0).ready()));
             assertTrue(String.valueOf(failure.getMessage()).contains("found data inconsistency with peers"));
         }
     }

@@ -28,41 +28,41 @@ class LargeValuesTest {
 
     /** If they were not told, their clients would wait until T is over. */
     @Test
-    void leaderHasNoRoom_clientsOfOtherMembersAreTold() {
+    void leaderIsOverloaded_forwardedProposalsAreRejected() {
         try (var cluster = TestCluster.ofThree(dir)) {
-            var told = new AtomicInteger();
+            var reported = new AtomicInteger();
             cluster.network.drop(message -> {
-                if (message instanceof PeerMessage.Refused) told.incrementAndGet();
+                if (message instanceof PeerMessage.ProposalsRejected) reported.incrementAndGet();
                 return message instanceof PeerMessage.Raft raft
                         && raft.message() instanceof Message.AppendEntriesResponse;
             });
             var large = "v".repeat(1 << 20);
-            var answers = new ArrayList<CompletableFuture<Outcome>>();
-            for (int i = 0; i < 20; i++) for (var member : cluster.all()) answers.add(member.put("k" + i, large));
-            TestCluster.await("told", () -> told.get() > 0);
+            var responses = new ArrayList<CompletableFuture<Outcome>>();
+            for (int i = 0; i < 20; i++) for (var member : cluster.all()) responses.add(member.put("k" + i, large));
+            TestCluster.await("told", () -> reported.get() > 0);
             cluster.network.heal();
-            var outcomes = answers.stream().map(TestMember::answered).toList();
+            var outcomes = responses.stream().map(TestMember::awaitResult).toList();
             assertTrue(outcomes.stream().anyMatch(Outcome.Success.class::isInstance));
-            var refused = Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
+            var rejected = Outcome.failure(EtcdError.TOO_MANY_REQUESTS);
             assertTrue(
                     outcomes.stream()
-                            .allMatch(outcome -> outcome instanceof Outcome.Success || outcome.equals(refused)),
+                            .allMatch(outcome -> outcome instanceof Outcome.Success || outcome.equals(rejected)),
                     outcomes::toString);
         }
     }
 
     @Test
-    void farMoreIsWrittenThanMemoryHolds_andWhoeverWasAwayGetsItAll() {
+    void writesExceedLogBudget_logStaysBoundedAndFollowerCatchesUp() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var away = cluster.follower();
             cluster.network.drop(message -> message.from() == away.id || message.to() == away.id);
             var leader = cluster.leaderAmong(cluster.without(away));
-            var answers = new ArrayDeque<CompletableFuture<Outcome>>();
+            var responses = new ArrayDeque<CompletableFuture<Outcome>>();
             for (int i = 0; i < PUTS; i++) {
-                answers.add(leader.put("k" + i, VALUE));
-                if (answers.size() == AT_ONCE) ok(answers.remove());
+                responses.add(leader.put("k" + i, VALUE));
+                if (responses.size() == AT_ONCE) ok(responses.remove());
             }
-            answers.forEach(TestMember::ok);
+            responses.forEach(TestMember::ok);
             leader.awaitShortLog();
             var log = leader.api().memory().of(Budget.LOG);
             TestCluster.await("a log of few bytes", () -> log.usedBytes() <= log.limitBytes());

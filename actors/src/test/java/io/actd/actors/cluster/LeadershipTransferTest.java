@@ -16,7 +16,7 @@ class LeadershipTransferTest {
     @TempDir
     Path dir;
 
-    private static Predicate<PeerMessage> rules(Class<? extends Message> kind) {
+    private static Predicate<PeerMessage> raftMessage(Class<? extends Message> kind) {
         return message -> message instanceof PeerMessage.Raft raft && kind.isInstance(raft.message());
     }
 
@@ -27,12 +27,12 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void writeThatTheOldLeaderDidNotTake_isDoneByTheNext() {
+    void writeNeverReachedOldLeader_isAppliedByNext() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
             var lost = new AtomicInteger();
-            cluster.network.drop(
-                    message -> rules(Message.ForwardedProposal.class).test(message) && lost.incrementAndGet() > 0);
+            cluster.network.drop(message ->
+                    raftMessage(Message.ForwardedProposal.class).test(message) && lost.incrementAndGet() > 0);
             var write = follower.put("k", "v");
             TestCluster.await("lost", () -> lost.get() == 1);
             cluster.network.heal();
@@ -44,18 +44,18 @@ class LeadershipTransferTest {
 
     /** A member that hears late that its write was done must not do it again. */
     @Test
-    void writeThatTheOldLeaderTook_isNotDoneTwice() {
+    void writeAcceptedByOldLeader_isNotAppliedTwice() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var follower = cluster.follower();
-            var heir = cluster.without(leader).stream()
+            var transferee = cluster.without(leader).stream()
                     .filter(member -> member != follower)
                     .findFirst()
                     .orElseThrow();
-            cluster.network.cut(leader.id, follower.id);
+            cluster.network.disconnect(leader.id, follower.id);
             var write = follower.put("k", "v");
-            TestCluster.await("done", () -> heir.localValueOf("k").equals("v"));
-            ok(leader.transferTo(heir.id));
+            TestCluster.await("done", () -> transferee.localValueOf("k").equals("v"));
+            ok(leader.transferTo(transferee.id));
             cluster.network.heal();
             ok(write);
             ok(follower.put("l", "v"));
@@ -64,19 +64,19 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void writesWhileAHandoverFails_wait() {
+    void transferFails_waitingWritesSucceed() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var orders = new AtomicInteger();
             cluster.network.drop(
-                    message -> rules(Message.TimeoutNow.class).test(message) && orders.incrementAndGet() > 0);
-            var handover = leader.transferTo(cluster.follower().id);
+                    message -> raftMessage(Message.TimeoutNow.class).test(message) && orders.incrementAndGet() > 0);
+            var transfer = leader.transferTo(cluster.follower().id);
             TestCluster.await("ordered", () -> orders.get() > 0);
             var own = leader.put("k", "v");
-            var passedOn = cluster.follower().put("l", "v");
+            var forwarded = cluster.follower().put("l", "v");
             ok(own);
-            ok(passedOn);
-            TestMember.answered(handover);
+            ok(forwarded);
+            TestMember.awaitResult(transfer);
             assertWritten(cluster, 2);
         }
     }

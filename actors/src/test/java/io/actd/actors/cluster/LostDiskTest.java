@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.actors.api.MemberChange;
 import io.actd.actors.bootstrap.ClusterDescription;
-import io.actd.actors.bootstrap.ClusterDescription.Standing;
+import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.peer.PeerMessage;
@@ -45,41 +45,41 @@ class LostDiskTest {
     }
 
     @Test
-    void memberOnANewDisk_takesTheOldPlace_andVotesAgain() {
+    void memberWithNewDisk_replacesOldOneAndVotes() {
         try (var cluster = TestCluster.ofThree(dir)) {
             ready(cluster);
             ok(cluster.leader().put("k", "v"));
             cluster.member(LOST).kill();
             var other = cluster.leader();
             TestCluster.await("replaced", () -> {
-                ClusterDirectory.giveSeat(other.api(), LOST, DISK);
+                ClusterDirectory.registerDisk(other.api(), LOST, DISK);
                 return other.api().state().members().find(DISK) != null;
             });
             assertNull(other.api().state().members().find(LOST));
-            var place = other.api().state().members().find(DISK);
-            assertTrue(place.getIsLearner());
-            assertEquals("m3", place.getName());
-            assertEquals(TestCluster.urlOf(LOST), place.getPeerURLs(0));
-            assertEquals(Standing.ITS_OWN, seenBy(other).standing(place, DISK));
-            assertEquals(Standing.ANOTHER, seenBy(other).standing(place, DISK + 1));
+            var registered = other.api().state().members().find(DISK);
+            assertTrue(registered.getIsLearner());
+            assertEquals("m3", registered.getName());
+            assertEquals(TestCluster.urlOf(LOST), registered.getPeerURLs(0));
+            assertEquals(DiskStatus.REGISTERED, seenBy(other).diskStatus(registered, DISK));
+            assertEquals(DiskStatus.MISMATCH, seenBy(other).diskStatus(registered, DISK + 1));
 
             var lost = new AtomicBoolean();
-            cluster.network.drop(message -> message instanceof PeerMessage.LeaderQuestion question
-                    && question.kind() == PeerMessage.LeaderQuestionKind.PROMOTE
+            cluster.network.drop(message -> message instanceof PeerMessage.LeaderRequest request
+                    && request.kind() == PeerMessage.LeaderRequestKind.PROMOTE
                     && !lost.getAndSet(true));
-            var heir = cluster.join(DISK);
-            TestCluster.await("ready", heir::isReady); // then it is no longer a learner
+            var transferee = cluster.join(DISK);
+            TestCluster.await("ready", transferee::isReady); // then it is no longer a learner
             assertTrue(lost.get());
-            assertTrue(heir.api().state().membership().isVoter(DISK));
-            assertEquals("v", heir.valueOf("k"));
-            cluster.without(heir).getFirst().kill();
+            assertTrue(transferee.api().state().membership().isVoter(DISK));
+            assertEquals("v", transferee.valueOf("k"));
+            cluster.without(transferee).getFirst().kill();
             ok(cluster.leader().put("k", "with its vote"));
         }
     }
 
     /** The added member may have acknowledged entries before it told the others which disk it has. */
     @Test
-    void addedMember_thatLosesItsFirstDisk_isReplaced() {
+    void addedMemberLosesFirstDisk_isReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
             ready(cluster);
             var asked = cluster.leader();
@@ -87,32 +87,32 @@ class LostDiskTest {
                     .setID(4)
                     .addPeerURLs(TestCluster.urlOf(4))
                     .build())));
-            assertEquals(Standing.AWAITED, standing(asked, 4, DISK));
-            for (int i = 0; i < 3; i++) ClusterDirectory.giveSeat(asked.api(), 4, DISK);
-            TestCluster.await("bound", () -> standing(asked, 4, DISK) == Standing.ITS_OWN);
-            ClusterDirectory.giveSeat(asked.api(), 4, DISK); // late
-            assertEquals(Standing.ANOTHER, standing(asked, 4, DISK + 1));
+            assertEquals(DiskStatus.AWAITING_REGISTRATION, diskStatus(asked, 4, DISK));
+            for (int i = 0; i < 3; i++) ClusterDirectory.registerDisk(asked.api(), 4, DISK);
+            TestCluster.await("bound", () -> diskStatus(asked, 4, DISK) == DiskStatus.REGISTERED);
+            ClusterDirectory.registerDisk(asked.api(), 4, DISK); // late
+            assertEquals(DiskStatus.MISMATCH, diskStatus(asked, 4, DISK + 1));
             TestCluster.await("replaced", () -> {
-                ClusterDirectory.giveSeat(asked.api(), 4, DISK + 1);
+                ClusterDirectory.registerDisk(asked.api(), 4, DISK + 1);
                 return asked.api().state().members().find(DISK + 1) != null;
             });
-            assertEquals(Standing.ITS_OWN, standing(asked, DISK + 1, DISK + 1));
+            assertEquals(DiskStatus.REGISTERED, diskStatus(asked, DISK + 1, DISK + 1));
             ok(cluster.leader().put("k", "v"));
         }
     }
 
-    private static Standing standing(TestMember seenBy, long id, long disk) {
-        return seenBy(seenBy).standing(seenBy.api().state().members().find(id), disk);
+    private static DiskStatus diskStatus(TestMember seenBy, long id, long disk) {
+        return seenBy(seenBy).diskStatus(seenBy.api().state().members().find(id), disk);
     }
 
     @Test
-    void memberThatIsHeard_isNotReplaced() {
+    void connectedMember_isNotReplaced() {
         try (var cluster = TestCluster.ofThree(dir)) {
             ready(cluster);
             var other = cluster.member(1);
             TestCluster.await(
                     "all hear each other", () -> other.api().connections().isConnected(LOST));
-            for (int i = 0; i < 3; i++) ClusterDirectory.giveSeat(other.api(), LOST, DISK);
+            for (int i = 0; i < 3; i++) ClusterDirectory.registerDisk(other.api(), LOST, DISK);
             ok(other.put("later", "v"));
             assertNull(other.api().state().members().find(DISK));
         }
@@ -122,7 +122,7 @@ class LostDiskTest {
      * The history differs as after {@code --force-new-cluster} on one member, or after a backup was restored on one.
      */
     @Test
-    void memberWithAnotherHistory_isNotHeard_andTakesNothing() {
+    void memberOfAnotherIncarnation_rejectsPeersAndStaysUnready() {
         try (var cluster = TestCluster.ofThreeOverSockets(dir, 1024)) {
             var stranger = cluster.member(LOST);
             stranger.stop();
@@ -132,9 +132,9 @@ class LostDiskTest {
             DiskIdentity.of(environment, walDir).withIncarnation(Incarnation.forced(5, 0), environment, walDir);
             ok(cluster.leaderAmong(cluster.without(stranger)).put("later", "v"));
             stranger.start();
-            TestCluster.await("refused", () -> stranger.work.count("receive failed") > 5);
+            TestCluster.await("refused", () -> stranger.metrics.count("receive failed") > 5);
             assertFalse(stranger.isReady());
-            cluster.unequalAtTheEnd("one of them is of another history");
+            cluster.allowDivergence("one of them is of another history");
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.actd.actors.cluster;
 
-import static io.actd.actors.cluster.TestMember.answered;
+import static io.actd.actors.cluster.TestMember.assertRejected;
+import static io.actd.actors.cluster.TestMember.awaitResult;
 import static io.actd.actors.cluster.TestMember.ok;
-import static io.actd.actors.cluster.TestMember.refused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,15 +38,16 @@ class MembershipChangeTest {
     }
 
     @Test
-    void learner_joins_catchesUp_isPromoted_andRemoved() { // spec M-5, M-8, M-10, OP-36, OP-58
+    void learnerAdded_catchesUpIsPromotedAndRemoved() { // spec M-5, M-8, M-10, OP-36, OP-58
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().put("k", "v"));
             var follower = cluster.follower();
             var list = ok(MemberListResponse.class, follower.change(add(4, true)));
             assertEquals(4, list.getMembersCount());
             assertEquals(0, list.getHeader().getRevision()); // spec M-12
-            refused(EtcdError.TOO_MANY_LEARNERS, follower.change(add(5, true)));
-            refused(EtcdError.LEARNER_NOT_READY, follower.change(new MemberChange.Promote(4))); // it never started
+            assertRejected(EtcdError.TOO_MANY_LEARNERS, follower.change(add(5, true)));
+            assertRejected(
+                    EtcdError.LEARNER_NOT_READY, follower.change(new MemberChange.Promote(4))); // it never started
 
             var joined = cluster.join(4);
             TestCluster.await(
@@ -54,36 +55,37 @@ class MembershipChangeTest {
                     () -> joined.isReady() && joined.localValueOf("k").equals("v"));
             TestCluster.await(
                     "promoted",
-                    () -> answered(follower.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
-            refused(EtcdError.MEMBER_NOT_LEARNER, follower.change(new MemberChange.Promote(4)));
+                    () -> awaitResult(follower.change(new MemberChange.Promote(4))) instanceof Outcome.Success);
+            assertRejected(EtcdError.MEMBER_NOT_LEARNER, follower.change(new MemberChange.Promote(4)));
             // Only the leader decides, so only the leader counts promotions (spec operations.md §8.1).
-            var work = cluster.leader().work;
-            assertEquals(1, work.count("promoted"));
-            assertEquals(1, work.count(EtcdError.MEMBER_NOT_LEARNER.text()));
-            assertTrue(work.count(EtcdError.LEARNER_NOT_READY.text()) >= 1);
+            var metrics = cluster.leader().metrics;
+            assertEquals(1, metrics.count("promoted"));
+            assertEquals(1, metrics.count(EtcdError.MEMBER_NOT_LEARNER.text()));
+            assertTrue(metrics.count(EtcdError.LEARNER_NOT_READY.text()) >= 1);
             ok(joined.put("k", "by the new one"));
             assertEquals("by the new one", joined.valueOf("k"));
             cluster.assertAllEqual();
 
             ok(follower.change(new MemberChange.Remove(4)));
-            assertEquals(ExitReason.REMOVED, answered(joined.api().ended().toCompletableFuture()));
-            joined.awaitEnd();
-            refused(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Remove(4)));
-            refused(EtcdError.MEMBER_NOT_FOUND, follower.change(add(4, true))); // spec H-7
+            assertEquals(
+                    ExitReason.REMOVED, awaitResult(joined.api().whenExited().toCompletableFuture()));
+            joined.awaitExit();
+            assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Remove(4)));
+            assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(add(4, true))); // spec H-7
             joined.start();
             TestCluster.await("refused to start", () -> joined.ready().isCompletedExceptionally());
         }
     }
 
     @Test
-    void changesAtOnce_comeOneAfterTheOther() { // spec M-6
+    void concurrentChanges_areAllApplied() { // spec M-6
         try (var cluster = TestCluster.ofThree(dir)) {
-            var answers = new ArrayList<CompletableFuture<Outcome>>();
+            var responses = new ArrayList<CompletableFuture<Outcome>>();
             for (var member : cluster.all()) {
-                answers.add(
+                responses.add(
                         member.change(new MemberChange.Update(member.id, List.of("http://127.0.0.1:" + member.id))));
             }
-            answers.forEach(TestMember::ok);
+            responses.forEach(TestMember::ok);
             cluster.assertAllEqual();
             for (var member : cluster.leader().api().state().members().all()) {
                 assertEquals(List.of("http://127.0.0.1:" + member.getID()), member.getPeerURLsList());
@@ -106,7 +108,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void newMemberLeads_whoWasAwayWhenItJoinedHearsWhereItIs_andCatchesUp() {
+    void unknownNewMemberLeads_laggingFollowerLearnsItsAddress() {
         try (var cluster = TestCluster.ofThree(dir)) {
             var away = cluster.follower();
             cluster.isolate(away);
@@ -124,7 +126,7 @@ class MembershipChangeTest {
 
     @Test
     @Tag("soak")
-    void whoWaitsForOthers_isNotReady_butTellsWhoIsInTheCluster() { // spec OP-35
+    void memberWithoutQuorum_isNotReadyButDescribesCluster() { // spec OP-35
         try (var cluster = TestCluster.ofThree(dir)) {
             ok(cluster.leader().change(add(4, false)));
             cluster.assertAllEqual();
@@ -132,78 +134,83 @@ class MembershipChangeTest {
             var one = cluster.member(1);
             one.start(); // one of four: it may miss other new members, so it asks the others
             TestCluster.await("tells", () -> one.describe() instanceof Described);
-            var told = ((Described) one.describe()).cluster().members();
+            var reported = ((Described) one.describe()).cluster().members();
             assertEquals(
-                    List.of(1L, 2L, 3L, 4L), told.stream().map(Member::getID).toList());
+                    List.of(1L, 2L, 3L, 4L),
+                    reported.stream().map(Member::getID).toList());
             assertFalse(one.isReady());
-            cluster.unequalAtTheEnd("one of four has no majority");
+            cluster.allowDivergence("one of four has no majority");
         }
     }
 
     @Test
-    void refusalsOfChanges_areEtcds() { // spec M-4, M-9, M-10
+    void invalidChanges_failWithEtcdErrors() { // spec M-4, M-9, M-10
         try (var cluster = TestCluster.ofThree(dir)) {
             var follower = cluster.follower();
-            refused(EtcdError.MEMBER_EXISTS, follower.change(add(2, false)));
+            assertRejected(EtcdError.MEMBER_EXISTS, follower.change(add(2, false)));
             var taken = new MemberChange.Update(1, List.of(TestCluster.urlOf(2)));
-            refused(EtcdError.PEER_URL_EXISTS, follower.change(taken));
-            refused(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Update(9, List.of("http://a:1"))));
-            refused(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Promote(9)));
-            refused(EtcdError.MEMBER_NOT_LEARNER, follower.change(new MemberChange.Promote(1)));
+            assertRejected(EtcdError.PEER_URL_EXISTS, follower.change(taken));
+            assertRejected(
+                    EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Update(9, List.of("http://a:1"))));
+            assertRejected(EtcdError.MEMBER_NOT_FOUND, follower.change(new MemberChange.Promote(9)));
+            assertRejected(EtcdError.MEMBER_NOT_LEARNER, follower.change(new MemberChange.Promote(1)));
         }
     }
 
     @Test
-    void strictChecks_countWhoIsThere() { // spec M-7, OP-55
+    void peersConnectedTooBriefly_strictCheckRejectsAdd() { // spec M-7, OP-55
         try (var cluster = TestCluster.ofThree(dir, MemberConfig.Reconfiguration.DEFAULTS)) {
             var follower = cluster.follower();
             TestCluster.await("hears both", () -> cluster.without(follower).stream()
                     .allMatch(peer -> follower.api().connections().isConnected(peer.id)));
-            refused(EtcdError.UNHEALTHY, follower.change(add(4, true))); // it has not been connected for long enough
+            assertRejected(
+                    EtcdError.UNHEALTHY, follower.change(add(4, true))); // it has not been connected for long enough
         }
     }
 
     @Test
-    void removedLeader_letsTheOthersKnow_andEnds() { // thesis §4.2.2, spec OP-58
+    void removedLeader_exitsAndPeersElectAnother() { // thesis §4.2.2, spec OP-58
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var others = cluster.without(leader);
             ok(leader.change(new MemberChange.Remove(leader.id)));
-            assertEquals(ExitReason.REMOVED, answered(leader.api().ended().toCompletableFuture()));
+            assertEquals(
+                    ExitReason.REMOVED, awaitResult(leader.api().whenExited().toCompletableFuture()));
             var next = cluster.leaderAmong(others);
             ok(next.put("k", "v"));
             assertEquals(2, next.api().state().members().all().size());
-            leader.awaitEnd();
+            leader.awaitExit();
         }
     }
 
     @Test
-    void leadership_isHandedOver() { // spec MT-12
+    void leadershipTransfer_succeedsOnlyToReachableVoter() { // spec MT-12
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
-            var heir = cluster.follower();
-            refused(EtcdError.NOT_LEADER, heir.transferTo(heir.id));
-            refused(EtcdError.BAD_TRANSFEREE, leader.transferTo(9));
+            var transferee = cluster.follower();
+            assertRejected(EtcdError.NOT_LEADER, transferee.transferTo(transferee.id));
+            assertRejected(EtcdError.BAD_TRANSFEREE, leader.transferTo(9));
             ok(leader.transferTo(leader.id));
-            ok(leader.transferTo(heir.id));
-            assertEquals(heir.id, leader.api().status().leader());
+            ok(leader.transferTo(transferee.id));
+            assertEquals(transferee.id, leader.api().status().leader());
             ok(leader.put("k", "v"));
-            assertEquals(heir, cluster.leader());
+            assertEquals(transferee, cluster.leader());
 
             cluster.isolate(leader);
-            refused(EtcdError.TIMEOUT_LEADER_TRANSFER, heir.transferTo(leader.id));
+            assertRejected(EtcdError.TIMEOUT_LEADER_TRANSFER, transferee.transferTo(leader.id));
             cluster.network.heal();
         }
     }
 
     @Test
-    void leaderThatStops_handsOverFirst() { // spec OP-62
+    void leaderStops_transfersLeadershipFirst() { // spec OP-62
         try (var cluster = TestCluster.ofThree(dir)) {
             var leader = cluster.leader();
             var others = cluster.without(leader);
             leader.stop();
             cluster.network.close(leader.id);
-            assertEquals(ExitReason.STOPPED, answered(leader.api().ended().toCompletableFuture()));
+            assertEquals(
+                    ExitReason.STOPPED, awaitResult(leader.api().whenExited().toCompletableFuture()));
             var next = cluster.leaderAmong(others);
             assertEquals(next.id, leader.api().status().leader(), "it saw the other lead before it ended");
         }

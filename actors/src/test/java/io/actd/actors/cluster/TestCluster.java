@@ -35,7 +35,7 @@ import java.util.stream.LongStream;
 final class TestCluster implements AutoCloseable {
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long CLUSTER_ID = 0xc1;
     private static final String VERSION = ServerVersion.CURRENT.toString();
     private static final Duration LEASE_CHECKPOINTS = Duration.ofSeconds(2);
@@ -49,7 +49,7 @@ final class TestCluster implements AutoCloseable {
     private final MemberConfig.Reconfiguration reconfiguration;
     private final Duration electionTimeout;
     private final Map<Long, TestMember> members = new TreeMap<>();
-    private String unequalBecause = "";
+    private String divergenceReason = "";
     private CorruptionCheckSettings corruptionChecks = CorruptionCheckSettings.NONE;
 
     private TestCluster(Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout) {
@@ -75,8 +75,8 @@ final class TestCluster implements AutoCloseable {
     static TestCluster ofThree(Path dir, CorruptionCheckSettings checks) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
         cluster.corruptionChecks = checks;
-        var founders = List.of(founder(1), founder(2), founder(3));
-        founders.forEach(self -> cluster.add(self, MemberConfig.Start.FOUND, founders, VERSION));
+        var initialMembers = List.of(initialMember(1), initialMember(2), initialMember(3));
+        initialMembers.forEach(self -> cluster.add(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION));
         return started(cluster);
     }
 
@@ -88,16 +88,16 @@ final class TestCluster implements AutoCloseable {
     /** As {@link #ofThreeOverSockets}, but none is started. */
     static TestCluster overSockets(Path dir, int queueMessages) {
         var cluster = new TestCluster(dir, UNCHECKED, ELECTION_TIMEOUT);
-        var founders = LongStream.rangeClosed(1, 3)
-                .mapToObj(id -> founder(id, "http://127.0.0.1:" + Ports.free()))
+        var initialMembers = LongStream.rangeClosed(1, 3)
+                .mapToObj(id -> initialMember(id, "http://127.0.0.1:" + Ports.free()))
                 .toList();
         var queues = "actd.peer.stream-queue-size = " + queueMessages;
-        for (var self : founders) {
+        for (var self : initialMembers) {
             var url = self.getPeerURLs(0);
             var system = ConfigFactory.parseString(queues)
                     .withFallback(PeerConfig.of(new InetSocketAddress("127.0.0.1", Ports.free()), List.of(url), false))
                     .withFallback(ConfigFactory.load());
-            var config = cluster.config(self, MemberConfig.Start.FOUND, founders, VERSION);
+            var config = cluster.config(self, MemberConfig.Start.BOOTSTRAP, initialMembers, VERSION);
             cluster.members.put(self.getID(), new TestMember(config, system));
         }
         return cluster;
@@ -117,9 +117,9 @@ final class TestCluster implements AutoCloseable {
     private static TestCluster ofThreeVersions(
             Path dir, MemberConfig.Reconfiguration reconfiguration, Duration electionTimeout, String... versions) {
         var cluster = new TestCluster(dir, reconfiguration, electionTimeout);
-        var founders = List.of(founder(1), founder(2), founder(3));
+        var initialMembers = List.of(initialMember(1), initialMember(2), initialMember(3));
         for (int i = 0; i < versions.length; i++) {
-            cluster.add(founders.get(i), MemberConfig.Start.FOUND, founders, versions[i]);
+            cluster.add(initialMembers.get(i), MemberConfig.Start.BOOTSTRAP, initialMembers, versions[i]);
         }
         return cluster;
     }
@@ -127,16 +127,16 @@ final class TestCluster implements AutoCloseable {
     /** Starts a stopped member again, with another version. */
     TestMember startAs(long id, String version) {
         var all = List.copyOf(leader().api().state().members().all());
-        var changed = add(founder(id), MemberConfig.Start.FOUND, all, version);
+        var changed = add(initialMember(id), MemberConfig.Start.BOOTSTRAP, all, version);
         changed.start();
         return changed;
     }
 
-    private static Member founder(long id) {
-        return founder(id, urlOf(id));
+    private static Member initialMember(long id) {
+        return initialMember(id, urlOf(id));
     }
 
-    private static Member founder(long id, String url) {
+    private static Member initialMember(long id, String url) {
         return Member.newBuilder().setID(id).setName("m" + id).addPeerURLs(url).build();
     }
 
@@ -150,7 +150,7 @@ final class TestCluster implements AutoCloseable {
      */
     TestMember join(long id) {
         var known = new ArrayList<>(up().getFirst().api().state().members().all());
-        var joining = add(founder(id), MemberConfig.Start.JOIN, known, VERSION);
+        var joining = add(initialMember(id), MemberConfig.Start.JOIN, known, VERSION);
         long disk = joining.disk();
         await("its disk is known", () -> {
             var asked = up().stream()
@@ -159,7 +159,7 @@ final class TestCluster implements AutoCloseable {
                     .findFirst()
                     .orElseThrow();
             boolean awaited = asked.state().members().disks().getOrDefault(id, disk) == 0;
-            if (awaited) ClusterDirectory.giveSeat(asked, id, disk);
+            if (awaited) ClusterDirectory.registerDisk(asked, id, disk);
             return !awaited;
         });
         joining.start();
@@ -251,7 +251,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) throw new AssertionError("not yet: " + what);
             LockSupport.parkNanos(2_000_000);
@@ -264,24 +264,24 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits until all running members have applied the same entries, and checks that their stores are equal. */
     void assertAllEqual() {
-        Set<Held> held = new HashSet<>();
+        Set<StoreState> states = new HashSet<>();
         await("everything applied", () -> {
             long index = leader().api().status().commitIndex();
-            held.clear();
+            states.clear();
             if (!haveAllApplied(index)) return false;
-            up().forEach(member -> held.add(Held.by(member)));
+            up().forEach(member -> states.add(StoreState.by(member)));
             return haveAllApplied(index); // and no more was applied meanwhile
         });
-        assertEquals(1, held.size(), held::toString);
+        assertEquals(1, states.size(), states::toString);
     }
 
     private boolean haveAllApplied(long index) {
         return up().stream().allMatch(m -> m.api().state().appliedIndex() == index);
     }
 
-    private record Held(HashKVResponse hash, List<Member> members) {
-        static Held by(TestMember member) {
-            return new Held(
+    private record StoreState(HashKVResponse hash, List<Member> members) {
+        static StoreState by(TestMember member) {
+            return new StoreState(
                     member.hash().toBuilder().clearHeader().build(),
                     member.api().state().members().all());
         }
@@ -298,8 +298,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** For a test that leaves the stores of running members unequal. */
-    void unequalAtTheEnd(String because) {
-        unequalBecause = because;
+    void allowDivergence(String because) {
+        divergenceReason = because;
     }
 
     /** Heals the network. Then the stores of all running members must become equal. */
@@ -307,7 +307,7 @@ final class TestCluster implements AutoCloseable {
     public void close() {
         try {
             network.heal();
-            if (unequalBecause.isEmpty()) assertAllEqual();
+            if (divergenceReason.isEmpty()) assertAllEqual();
         } catch (AssertionError e) {
             throw new AssertionError(up().stream().map(TestCluster::describe).collect(Collectors.joining("; ")), e);
         } finally {

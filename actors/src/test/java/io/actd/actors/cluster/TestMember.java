@@ -13,7 +13,7 @@ import io.actd.actors.api.MemberChange;
 import io.actd.actors.api.ReadTask;
 import io.actd.actors.api.ResponseCallback;
 import io.actd.actors.bootstrap.ClusterDirectory;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -83,7 +83,7 @@ final class TestMember {
     /** Failpoints at which it can die; the same after each start. */
     final Failpoints failpoints = new Failpoints();
     /** The work that it reports; the same object after each start. */
-    final RecordedMetrics work = new RecordedMetrics();
+    final RecordedMetrics metrics = new RecordedMetrics();
 
     private final MemberConfig config;
     /** Null if it uses sockets. */
@@ -115,15 +115,15 @@ final class TestMember {
     void start() {
         opened = new CompletableFuture<>();
         ready = new CompletableFuture<>();
-        if (network == null) sockets = new TcpNetwork(work, environment(), new NoTls(), urls -> {});
+        if (network == null) sockets = new TcpNetwork(metrics, environment(), new NoTls(), urls -> {});
         var peers = Objects.requireNonNullElse(network, sockets);
         var parts = new MemberDependencies(
-                environment(), new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES), peers, work);
+                environment(), new StorageSettings(BackendFactory.NATIVE, WAL_SEGMENT_BYTES), peers, metrics);
         system = ActorSystem.create(
                 Member.create(config, parts, opened::complete, ready), "actd", BootstrapSetup.create(systemConfig));
         try {
             if (sockets != null)
-                sockets.listen(config.self().getPeerURLsList(), system, question -> new CompletableFuture<>());
+                sockets.listen(config.self().getPeerURLsList(), system, request -> new CompletableFuture<>());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -148,7 +148,7 @@ final class TestMember {
     }
 
     MemberApi api() {
-        return answered(ready);
+        return awaitResult(ready);
     }
 
     /** True if its store is corrupt. Also works while it serves no clients yet. */
@@ -166,8 +166,8 @@ final class TestMember {
     }
 
     /** The members it names when another process asks. */
-    ClusterAnswer describe() {
-        return ClusterDirectory.answer(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
+    DescribeResponse describe() {
+        return ClusterDirectory.response(opened.getNow(null), isReady() ? api() : null, 0, 0, 0);
     }
 
     /** True if its process runs and was not refused by the cluster. */
@@ -178,8 +178,8 @@ final class TestMember {
     }
 
     void stop() {
-        answered(stopLater());
-        awaitEnd();
+        awaitResult(stopLater());
+        awaitExit();
     }
 
     /** Asks it to stop. The future completes when its files are closed. */
@@ -189,8 +189,8 @@ final class TestMember {
                 .toCompletableFuture();
     }
 
-    void awaitEnd() {
-        answered(system().getWhenTerminated().toCompletableFuture());
+    void awaitExit() {
+        awaitResult(system().getWhenTerminated().toCompletableFuture());
         if (sockets != null) sockets.close();
     }
 
@@ -198,7 +198,7 @@ final class TestMember {
     void kill() {
         if (system != null) {
             system.terminate();
-            awaitEnd();
+            awaitExit();
         }
     }
 
@@ -208,7 +208,7 @@ final class TestMember {
         var request = InternalRaftRequest.newBuilder()
                 .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()));
         content.accept(request);
-        return ask(reply -> api().propose(Command.of(request.build()), reply));
+        return ask(callback -> api().propose(Command.of(request.build()), callback));
     }
 
     CompletableFuture<Outcome> put(String key, String value) {
@@ -224,15 +224,15 @@ final class TestMember {
 
     /** A linearizable get; the value, empty if there is none. */
     CompletableFuture<Outcome> get(String key) {
-        return ask(reply -> api().linearizableRead(new ReadTask() {
+        return ask(callback -> api().linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                reply.complete(range(key));
+                callback.complete(range(key));
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                reply.complete(Outcome.failure(refusal));
+            public void reject(EtcdError error) {
+                callback.complete(Outcome.failure(error));
             }
         }));
     }
@@ -268,11 +268,11 @@ final class TestMember {
                 .setHeader(RequestHeader.newBuilder().setID(api().nextRequestId()))
                 .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease))
                 .build();
-        return ask(reply -> api().proposeInTerm(term, Command.of(request), reply));
+        return ask(callback -> api().proposeInTerm(term, Command.of(request), callback));
     }
 
     CompletableFuture<Outcome> keepAliveLater(long lease) {
-        return ask(reply -> api().keepAlive(lease, reply));
+        return ask(callback -> api().keepAlive(lease, callback));
     }
 
     LeaseKeepAliveResponse keepAlive(long lease) {
@@ -280,15 +280,15 @@ final class TestMember {
     }
 
     LeaseTimeToLiveResponse timeToLive(long lease) {
-        return ok(LeaseTimeToLiveResponse.class, ask(reply -> api().timeToLive(lease, true, reply)));
+        return ok(LeaseTimeToLiveResponse.class, ask(callback -> api().timeToLive(lease, true, callback)));
     }
 
     CompletableFuture<Outcome> change(MemberChange change) {
-        return ask(reply -> api().changeMembers(change, reply));
+        return ask(callback -> api().changeMembers(change, callback));
     }
 
     CompletableFuture<Outcome> transferTo(long to) {
-        return ask(reply -> api().transferLeadership(to, reply));
+        return ask(callback -> api().transferLeadership(to, callback));
     }
 
     /** The values put to that key from a revision on, as a watch on this member reports them. */
@@ -305,12 +305,12 @@ final class TestMember {
                                             .forEach(e -> values.add(
                                                     e.getKv().getValue().toStringUtf8()));
                                 }
-                                answered(opened).tell(WatchStream.Delivered.INSTANCE);
+                                awaitResult(opened).tell(WatchStream.Delivered.INSTANCE);
                             }
 
                             @Override
-                            public void fail(EtcdError refusal) {
-                                values.add("ended: " + refusal);
+                            public void fail(EtcdError error) {
+                                values.add("ended: " + error);
                             }
                         },
                         opened));
@@ -318,7 +318,7 @@ final class TestMember {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setStartRevision(fromRevision);
         var request = WatchRequest.newBuilder().setCreateRequest(create).build();
-        answered(opened).tell(new WatchStream.Request(request, () -> {}));
+        awaitResult(opened).tell(new WatchStream.Request(request, () -> {}));
         return values;
     }
 
@@ -336,12 +336,12 @@ final class TestMember {
         var store = config.dataDir().resolve("member").resolve("snap").resolve(stores().getFirst());
         var changed = new WriteBatch();
         try (var engine = BackendFactory.NATIVE.open(store, environment())) {
-            try (var rows = engine.scan(Bucket.KEY, new byte[0], null)) {
-                while (rows.next()) {
-                    var pair = KeyValue.parseFrom(rows.value());
-                    if (!pair.getKey().toStringUtf8().equals(key)) continue;
-                    var other = pair.toBuilder().setValue(ByteString.copyFromUtf8(value));
-                    changed.put(Bucket.KEY, rows.key(), other.build().toByteArray());
+            try (var records = engine.scan(Bucket.KEY, new byte[0], null)) {
+                while (records.next()) {
+                    var keyValue = KeyValue.parseFrom(records.value());
+                    if (!keyValue.getKey().toStringUtf8().equals(key)) continue;
+                    var other = keyValue.toBuilder().setValue(ByteString.copyFromUtf8(value));
+                    changed.put(Bucket.KEY, records.key(), other.build().toByteArray());
                 }
             }
             engine.write(changed, true);
@@ -367,29 +367,29 @@ final class TestMember {
 
     // ---- answers
 
-    private static CompletableFuture<Outcome> ask(Consumer<ResponseCallback> question) {
-        var answer = new CompletableFuture<Outcome>();
-        question.accept(answer::complete);
-        return answer;
+    private static CompletableFuture<Outcome> ask(Consumer<ResponseCallback> request) {
+        var response = new CompletableFuture<Outcome>();
+        request.accept(response::complete);
+        return response;
     }
 
-    static <T> T answered(CompletableFuture<T> answer) {
-        return answer.orTimeout(SECONDS, TimeUnit.SECONDS).join();
+    static <T> T awaitResult(CompletableFuture<T> response) {
+        return response.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     }
 
-    static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
-        Outcome outcome = answered(answer);
+    static <T extends Message> T ok(Class<T> type, CompletableFuture<Outcome> response) {
+        Outcome outcome = awaitResult(response);
         return type.cast(assertInstanceOf(Outcome.Success.class, outcome, outcome::toString)
                 .response());
     }
 
-    static void ok(CompletableFuture<Outcome> answer) {
-        Outcome outcome = answered(answer);
+    static void ok(CompletableFuture<Outcome> response) {
+        Outcome outcome = awaitResult(response);
         assertInstanceOf(Outcome.Success.class, outcome, outcome::toString);
     }
 
-    static void refused(EtcdError refusal, CompletableFuture<Outcome> answer) {
-        assertEquals(Outcome.failure(refusal), answered(answer));
+    static void assertRejected(EtcdError error, CompletableFuture<Outcome> response) {
+        assertEquals(Outcome.failure(error), awaitResult(response));
     }
 
     @Override

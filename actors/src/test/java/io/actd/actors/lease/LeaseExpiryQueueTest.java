@@ -20,45 +20,45 @@ class LeaseExpiryQueueTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void randomLives_expireExactlyWhenTheModelSays(long seed) {
+    void randomOperations_expireAsTheModelDoes(long seed) {
         var random = new SplittableRandom(seed);
-        var clock = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
-        var ends = new HashMap<Long, Long>();
+        var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
+        var expiries = new HashMap<Long, Long>();
         long now = 0;
         for (int step = 0; step < 5000; step++) {
             long id = random.nextInt(50);
             switch (random.nextInt(4)) {
                 case 0 -> {
                     long ttl = 1L + random.nextInt(20);
-                    clock.grant(id, ttl, 0, now);
-                    ends.put(id, now + 1 + ttl * 1000);
+                    queue.grant(id, ttl, 0, now);
+                    expiries.put(id, now + 1 + ttl * 1000);
                 }
                 case 1 -> {
-                    clock.remove(id);
-                    ends.remove(id);
+                    queue.remove(id);
+                    expiries.remove(id);
                 }
                 case 2 -> {
-                    var lease = clock.find(id);
+                    var lease = queue.find(id);
                     if (lease == null || lease.isExpired(now)) continue;
-                    clock.renew(lease, now);
-                    ends.put(id, now + 1 + lease.ttlSeconds * 1000);
+                    queue.renew(lease, now);
+                    expiries.put(id, now + 1 + lease.ttlSeconds * 1000);
                 }
                 default -> now += random.nextInt(2000);
             }
             long at = now;
             var due = new ArrayList<Long>();
-            ends.forEach((lease, end) -> {
+            expiries.forEach((lease, end) -> {
                 if (end <= at) due.add(lease);
             });
-            var taken = clock.takeExpired(now, Integer.MAX_VALUE);
+            var taken = queue.pollExpired(now, Integer.MAX_VALUE);
             assertEquals(
                     due.stream().sorted().toList(),
                     taken.stream().map(l -> l.id).sorted().toList());
             for (var lease : taken) {
-                clock.remove(lease.id);
-                ends.remove(lease.id);
+                queue.remove(lease.id);
+                expiries.remove(lease.id);
             }
-            assertEquals(ends.size(), clock.size());
+            assertEquals(expiries.size(), queue.size());
         }
     }
 
@@ -67,22 +67,22 @@ class LeaseExpiryQueueTest {
         var infos = LongStream.range(0, 999)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
-        var clock = LeaseExpiryQueue.promoted(infos, 0, 1000, CHECKPOINT_MILLIS);
-        assertEquals(999, clock.takeExpired(11_001, 10_000).size());
+        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        assertEquals(999, queue.pollExpired(11_001, 10_000).size());
     }
 
     @Test
-    void manyLeases_areSpreadAfterAPromotion_noneEarly() { // spec L-6, faults L9
+    void manyLeasesAtPromotion_areSpreadButNeverEarly() { // spec L-6, faults L9
         int count = 100_000;
         var infos = LongStream.range(0, count)
                 .mapToObj(id -> new LeaseInfo(id, 10, 0, 0))
                 .toList();
-        var clock = LeaseExpiryQueue.promoted(infos, 0, 1000, CHECKPOINT_MILLIS);
-        assertEquals(0, clock.takeExpired(11_000, count).size());
+        var queue = LeaseExpiryQueue.forNewLeader(infos, 0, 1000, CHECKPOINT_MILLIS);
+        assertEquals(0, queue.pollExpired(11_000, count).size());
         long now = 11_000;
         for (int expired = 0; expired < count; ) {
             now += 1000;
-            int second = clock.takeExpired(now, count).size();
+            int second = queue.pollExpired(now, count).size();
             assertTrue(second <= 752, second + " in one second");
             expired += second;
         }
@@ -91,57 +91,57 @@ class LeaseExpiryQueueTest {
 
     @Test
     void grantsAndRevocations_leaveNothing() { // faults L6
-        var clock = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
+        var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
         for (long id = 0; id < 200_000; id++) {
-            clock.grant(id, 9_000_000_000L, 0, id);
-            if (id >= 10) clock.remove(id - 10);
+            queue.grant(id, 9_000_000_000L, 0, id);
+            if (id >= 10) queue.remove(id - 10);
         }
-        assertEquals(10, clock.size());
+        assertEquals(10, queue.size());
         long later = 1_000_000;
-        assertEquals(10, clock.takeCheckpoints(later, 1000).size());
-        assertEquals(10, clock.takeExpired(Long.MAX_VALUE, 1000).size());
+        assertEquals(10, queue.pollCheckpoints(later, 1000).size());
+        assertEquals(10, queue.pollExpired(Long.MAX_VALUE, 1000).size());
     }
 
     @Test
-    void lifeDoesNotGrow_whenLeadersChangeOftenerThanItRunsOut() { // spec L-6, L-7
+    void frequentLeaderChanges_doNotExtendTtl() { // spec L-6, L-7
         long now = 0;
         long recorded = 0;
         for (int term = 0; term < 10; term++) {
-            var clock = LeaseExpiryQueue.promoted(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
-            assertEquals(List.of(), clock.takeExpired(now + 3000, 10));
-            assertEquals(1, clock.takeExpired(now + 4001, 10).size());
-            var again = LeaseExpiryQueue.promoted(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
-            recorded = again.takeCheckpoints(now + 500, 10).getFirst().checkpointSeconds;
+            var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
+            assertEquals(List.of(), queue.pollExpired(now + 3000, 10));
+            assertEquals(1, queue.pollExpired(now + 4001, 10).size());
+            var again = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 3, recorded, 0)), now, 1000, 500);
+            recorded = again.pollCheckpoints(now + 500, 10).getFirst().checkpointSeconds;
             now += 600;
         }
     }
 
     @Test
-    void recordedLife_doesNotGrowByWhatAPromotionPutOnTop() { // spec L-6, L-7, faults L2
-        var clock = LeaseExpiryQueue.promoted(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
-        assertEquals(10, clock.takeCheckpoints(500, 10).getFirst().checkpointSeconds);
-        assertEquals(10, clock.takeCheckpoints(1001, 10).getFirst().checkpointSeconds);
-        assertEquals(9, clock.takeCheckpoints(2001, 10).getFirst().checkpointSeconds);
+    void checkpointAfterPromotion_excludesTheExtension() { // spec L-6, L-7, faults L2
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
+        assertEquals(10, queue.pollCheckpoints(500, 10).getFirst().checkpointSeconds);
+        assertEquals(10, queue.pollCheckpoints(1001, 10).getFirst().checkpointSeconds);
+        assertEquals(9, queue.pollCheckpoints(2001, 10).getFirst().checkpointSeconds);
     }
 
     @Test
-    void recordedLife_isTheWholeOneAgain_afterARenewal() { // spec L-7
-        var clock = LeaseExpiryQueue.promoted(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
-        var lease = clock.find(1);
+    void checkpointAfterRenewal_isTheFullTtl() { // spec L-7
+        var queue = LeaseExpiryQueue.forNewLeader(List.of(new LeaseInfo(1, 60, 10, 0)), 0, 1000, 500);
+        var lease = queue.find(1);
         assertNotNull(lease);
-        clock.renew(lease, 100);
-        assertEquals(60, clock.takeCheckpoints(600, 10).getFirst().checkpointSeconds);
+        queue.renew(lease, 100);
+        assertEquals(60, queue.pollCheckpoints(600, 10).getFirst().checkpointSeconds);
     }
 
     @Test
-    void keepAlives_keepTheirPlaceUntilItComesUp() {
-        var clock = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
-        clock.grant(1, 10, 0, 0);
-        var lease = clock.find(1);
+    void frequentKeepAlives_preventExpiry() {
+        var queue = new LeaseExpiryQueue(CHECKPOINT_MILLIS);
+        queue.grant(1, 10, 0, 0);
+        var lease = queue.find(1);
         for (long now = 0; now < 100_000 && lease != null; now += 10) {
-            assertEquals(0, clock.takeExpired(now, 10).size());
-            clock.renew(lease, now);
+            assertEquals(0, queue.pollExpired(now, 10).size());
+            queue.renew(lease, now);
         }
-        assertEquals(1, clock.takeExpired(200_000, 10).size());
+        assertEquals(1, queue.pollExpired(200_000, 10).size());
     }
 }

@@ -15,165 +15,165 @@ import org.junit.jupiter.api.Test;
 
 /** Spec L-2, L-4, L-5, L-8, L-12: when leases end. */
 class LessorExpiryTest {
-    private final LessorFixture environment = LessorFixture.leading();
+    private final LessorFixture fixture = LessorFixture.leading();
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     @Test
-    void lease_livesAtLeastItsTime_andLittleLonger() { // spec L-2
-        environment.grant(1, 10);
-        environment.pass(Duration.ofSeconds(10));
-        assertTrue(environment.exists(1));
-        environment.passSeconds(1);
-        assertFalse(environment.exists(1));
+    void leaseGranted_expiresJustAfterItsTtl() { // spec L-2
+        fixture.grant(1, 10);
+        fixture.advance(Duration.ofSeconds(10));
+        assertTrue(fixture.exists(1));
+        fixture.advanceSeconds(1);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void timer_runsByItself() {
-        environment.grant(1, 2);
-        environment.letTimerRun(Duration.ofSeconds(1));
-        environment.letTimerRun(Duration.ofSeconds(1));
-        assertTrue(environment.exists(1));
-        environment.letTimerRun(Duration.ofSeconds(1));
-        assertFalse(environment.exists(1));
+    void timerFires_expiresLease() {
+        fixture.grant(1, 2);
+        fixture.letTimerRun(Duration.ofSeconds(1));
+        fixture.letTimerRun(Duration.ofSeconds(1));
+        assertTrue(fixture.exists(1));
+        fixture.letTimerRun(Duration.ofSeconds(1));
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void leaseThatEndedWhileTheProcessSlept_waitsForProofOfLeadershipOnly() { // spec L-5, L-13
-        environment.grant(1, 5);
-        environment.sleep(Duration.ofSeconds(6));
-        environment.pass(LessorFixture.SETTINGS.tick());
-        assertFalse(environment.exists(1));
+    void leaseExpiresDuringStall_isRevokedAfterConfirmation() { // spec L-5, L-13
+        fixture.grant(1, 5);
+        fixture.stall(Duration.ofSeconds(6));
+        fixture.advance(LessorFixture.SETTINGS.tick());
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void shortestLease_isTheMinimum() { // spec L-2, OP-98
-        environment.grant(1, 0);
-        environment.passSeconds(2);
-        assertTrue(environment.exists(1));
-        environment.passSeconds(1);
-        assertFalse(environment.exists(1));
+    void zeroTtl_getsTheMinimum() { // spec L-2, OP-98
+        fixture.grant(1, 0);
+        fixture.advanceSeconds(2);
+        assertTrue(fixture.exists(1));
+        fixture.advanceSeconds(1);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
     void longestLease_neverOverflows() { // spec L-2, faults L4
-        environment.grant(1, 9_000_000_000L);
-        assertEquals(9_000_000_000L, environment.timeToLive(1).getTTL());
-        assertEquals(9_000_000_000L, environment.keepAlive(1).getTTL());
-        environment.passSeconds(60);
-        assertTrue(environment.exists(1));
-        assertEquals(8_999_999_940L, environment.timeToLive(1).getTTL());
+        fixture.grant(1, 9_000_000_000L);
+        assertEquals(9_000_000_000L, fixture.timeToLive(1).getTTL());
+        assertEquals(9_000_000_000L, fixture.keepAlive(1).getTTL());
+        fixture.advanceSeconds(60);
+        assertTrue(fixture.exists(1));
+        assertEquals(8_999_999_940L, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void expiry_takesTheKeysAlong() { // spec L-4, R-10
-        environment.grant(1, 5);
-        environment.put("a", 1);
-        environment.put("b", 1);
-        long before = environment.member.state().store().revision();
-        environment.passSeconds(6);
-        assertEquals(before + 1, environment.member.state().store().revision());
-        assertEquals(0, environment.member.state().store().keyCount());
+    void expiry_deletesAttachedKeys() { // spec L-4, R-10
+        fixture.grant(1, 5);
+        fixture.put("a", 1);
+        fixture.put("b", 1);
+        long before = fixture.member.state().store().revision();
+        fixture.advanceSeconds(6);
+        assertEquals(before + 1, fixture.member.state().store().revision());
+        assertEquals(0, fixture.member.state().store().keyCount());
     }
 
     @Test
     void keepAlive_postponesExpiry() { // spec L-10
-        environment.grant(1, 5);
+        fixture.grant(1, 5);
         for (int i = 0; i < 10; i++) {
-            environment.passSeconds(4);
-            assertEquals(5, environment.keepAlive(1).getTTL());
+            fixture.advanceSeconds(4);
+            assertEquals(5, fixture.keepAlive(1).getTTL());
         }
-        environment.passSeconds(5);
-        assertTrue(environment.exists(1));
-        environment.passSeconds(1);
-        assertFalse(environment.exists(1));
+        fixture.advanceSeconds(5);
+        assertTrue(fixture.exists(1));
+        fixture.advanceSeconds(1);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void manyAtOnce_areRevokedAsFastAsTheLogTakesThem_aHundredAtATime() { // spec L-5, faults L9
-        for (int i = 1; i <= 700; i++) environment.grant(i, 5);
-        environment.member.takeProposed();
-        environment.member.holdProposals();
-        environment.pass(Duration.ofMillis(5500));
-        assertEquals(100, environment.member.heldProposals());
+    void manyLeasesExpire_atMostHundredRevocationsInFlight() { // spec L-5, faults L9
+        for (int i = 1; i <= 700; i++) fixture.grant(i, 5);
+        fixture.member.takeProposed();
+        fixture.member.holdProposals();
+        fixture.advance(Duration.ofMillis(5500));
+        assertEquals(100, fixture.member.heldProposals());
         for (int i = 0; i < 600; i++) {
-            assertTrue(environment.member.applyHeld());
-            environment.settle();
-            assertEquals(100, environment.member.heldProposals());
+            assertTrue(fixture.member.applyHeld());
+            fixture.settle();
+            assertEquals(100, fixture.member.heldProposals());
         }
-        while (environment.member.heldProposals() > 0) {
-            environment.member.applyHeld();
-            environment.settle();
+        while (fixture.member.heldProposals() > 0) {
+            fixture.member.applyHeld();
+            fixture.settle();
         }
-        assertEquals(700, environment.member.takeProposed().size());
-        environment.awaitNoLeases();
+        assertEquals(700, fixture.member.takeProposed().size());
+        fixture.awaitNoLeases();
     }
 
     @Test
-    void refusedRevocation_isTriedAgain() { // spec L-5, faults L7
-        environment.grant(1, 5);
-        environment.member.refuseProposals(EtcdError.TOO_MANY_REQUESTS);
-        environment.passSeconds(8);
-        assertTrue(environment.exists(1));
-        environment.member.refuseProposals(null);
-        environment.pass(Duration.ofMillis(500));
-        assertFalse(environment.exists(1));
+    void rejectedRevocation_isRetried() { // spec L-5, faults L7
+        fixture.grant(1, 5);
+        fixture.member.rejectProposals(EtcdError.TOO_MANY_REQUESTS);
+        fixture.advanceSeconds(8);
+        assertTrue(fixture.exists(1));
+        fixture.member.rejectProposals(null);
+        fixture.advance(Duration.ofMillis(500));
+        assertFalse(fixture.exists(1));
     }
 
     @Test
     void revocationAndExpiryRacing_revokeOnce() { // faults L8
-        environment.grant(1, 5);
-        environment.member.holdProposals();
-        environment.passSeconds(6);
-        environment.revoke(1);
-        environment.member.releaseProposals(); // the second revocation finds no lease
-        environment.grant(1, 5);
-        environment.passSeconds(4);
-        assertTrue(environment.exists(1));
-        assertEquals(5, environment.keepAlive(1).getTTL());
+        fixture.grant(1, 5);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        fixture.revoke(1);
+        fixture.member.releaseProposals(); // the second revocation finds no lease
+        fixture.grant(1, 5);
+        fixture.advanceSeconds(4);
+        assertTrue(fixture.exists(1));
+        assertEquals(5, fixture.keepAlive(1).getTTL());
     }
 
     @Test
-    void expiredLease_isStillThereUntilRevoked() { // spec L-8, L-12
-        environment.grant(1, 5);
-        environment.member.holdProposals();
-        environment.passSeconds(7);
-        environment.put("late", 1);
-        assertEquals(0, environment.timeToLive(1).getTTL());
-        assertEquals(5, environment.timeToLive(1).getGrantedTTL());
-        var waiting = environment.keepAliveLater(1);
-        environment.settle();
+    void expiredLease_existsUntilRevoked() { // spec L-8, L-12
+        fixture.grant(1, 5);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(7);
+        fixture.put("late", 1);
+        assertEquals(0, fixture.timeToLive(1).getTTL());
+        assertEquals(5, fixture.timeToLive(1).getGrantedTTL());
+        var waiting = fixture.keepAliveLater(1);
+        fixture.settle();
         assertFalse(waiting.isDone());
-        environment.member.releaseProposals();
-        var answer = LessorFixture.ok(LeaseKeepAliveResponse.class, waiting);
-        assertEquals(0, answer.getTTL());
-        assertEquals(1, answer.getID());
-        assertNull(environment.member.state().store().getAt(ByteString.copyFromUtf8("late"), 99));
+        fixture.member.releaseProposals();
+        var response = LessorFixture.ok(LeaseKeepAliveResponse.class, waiting);
+        assertEquals(0, response.getTTL());
+        assertEquals(1, response.getID());
+        assertNull(fixture.member.state().store().getAt(ByteString.copyFromUtf8("late"), 99));
     }
 
     @Test
-    void keepAliveAfterTheEnd_butBeforeTheTick_waitsToo() { // spec L-12: never renewed once it ended
-        environment.grant(1, 5);
-        environment.pass(Duration.ofSeconds(5));
-        environment.sleep(Duration.ofMillis(100));
-        var waiting = environment.keepAliveLater(1);
-        environment.settle();
+    void keepAliveBetweenExpiryAndTick_waitsForRevocation() { // spec L-12: never renewed once it ended
+        fixture.grant(1, 5);
+        fixture.advance(Duration.ofSeconds(5));
+        fixture.stall(Duration.ofMillis(100));
+        var waiting = fixture.keepAliveLater(1);
+        fixture.settle();
         assertFalse(waiting.isDone());
-        environment.pass(Duration.ofMillis(500));
+        fixture.advance(Duration.ofMillis(500));
         assertEquals(0, LessorFixture.ok(LeaseKeepAliveResponse.class, waiting).getTTL());
     }
 
     @Test
-    void grantAgainAfterTheEnd_isANewLease() {
-        environment.grant(1, 5);
-        environment.passSeconds(6);
-        assertFalse(environment.exists(1));
-        environment.grant(1, 100);
-        environment.passSeconds(50);
-        assertNotNull(environment.member.state().leases().find(1));
-        assertEquals(50, environment.timeToLive(1).getTTL());
+    void grantAfterExpiry_createsNewLease() {
+        fixture.grant(1, 5);
+        fixture.advanceSeconds(6);
+        assertFalse(fixture.exists(1));
+        fixture.grant(1, 100);
+        fixture.advanceSeconds(50);
+        assertNotNull(fixture.member.state().leases().find(1));
+        assertEquals(50, fixture.timeToLive(1).getTTL());
     }
 }

@@ -54,9 +54,9 @@ final class LessorFixture implements AutoCloseable {
 
     /** A lessor that leads in term 2. */
     static LessorFixture leading() {
-        var environment = new LessorFixture();
-        environment.promote(2);
-        return environment;
+        var fixture = new LessorFixture();
+        fixture.promote(2);
+        return fixture;
     }
 
     void promote(long term) {
@@ -72,29 +72,29 @@ final class LessorFixture implements AutoCloseable {
     }
 
     /** Moves the clock in steps of one tick, each handled before the next. The test sends the ticks. */
-    void pass(Duration duration) {
+    void advance(Duration duration) {
         for (long left = duration.toMillis(); left > 0; left -= STEP.toMillis()) {
             long millis = Math.min(left, STEP.toMillis());
-            clock.pass(Duration.ofMillis(millis));
+            clock.advance(Duration.ofMillis(millis));
             lessor.tell(Lessor.Tick.INSTANCE);
             settle();
         }
     }
 
-    void passSeconds(long seconds) {
-        pass(Duration.ofSeconds(seconds));
+    void advanceSeconds(long seconds) {
+        advance(Duration.ofSeconds(seconds));
     }
 
     /** Moves the clock while the real timer runs. The lessor may lag behind the test. */
     void letTimerRun(Duration duration) {
-        clock.pass(duration);
+        clock.advance(duration);
         timers.timePasses(duration);
         settle();
     }
 
     /** The process sleeps: the clock moves, but nothing runs. */
-    void sleep(Duration duration) {
-        clock.pass(duration);
+    void stall(Duration duration) {
+        clock.advance(duration);
     }
 
     /** Waits until the lessor has handled its messages, and those that it sent to itself because of them. */
@@ -130,14 +130,14 @@ final class LessorFixture implements AutoCloseable {
         return member.state().leases().find(leaseId) != null;
     }
 
-    CompletableFuture<Outcome> ask(Function<ResponseCallback, Lessor.Command> question) {
-        var answer = new CompletableFuture<Outcome>();
-        lessor.tell(question.apply(answer::complete));
-        return answer;
+    CompletableFuture<Outcome> ask(Function<ResponseCallback, Lessor.Command> request) {
+        var response = new CompletableFuture<Outcome>();
+        lessor.tell(request.apply(response::complete));
+        return response;
     }
 
     CompletableFuture<Outcome> keepAliveLater(long leaseId) {
-        return ask(reply -> new Lessor.KeepAlive(leaseId, reply));
+        return ask(callback -> new Lessor.KeepAlive(leaseId, callback));
     }
 
     LeaseKeepAliveResponse keepAlive(long leaseId) {
@@ -145,11 +145,11 @@ final class LessorFixture implements AutoCloseable {
     }
 
     LeaseTimeToLiveResponse timeToLive(long leaseId) {
-        return ok(LeaseTimeToLiveResponse.class, ask(reply -> new Lessor.TimeToLive(leaseId, true, reply)));
+        return ok(LeaseTimeToLiveResponse.class, ask(callback -> new Lessor.TimeToLive(leaseId, true, callback)));
     }
 
     List<Long> leases() {
-        return ok(LeaseLeasesResponse.class, ask(Lessor.Leases::new)).getLeasesList().stream()
+        return ok(LeaseLeasesResponse.class, ask(Lessor.ListLeases::new)).getLeasesList().stream()
                 .map(LeaseStatus::getID)
                 .toList();
     }
@@ -160,17 +160,17 @@ final class LessorFixture implements AutoCloseable {
         assertEquals(List.of(), leases());
     }
 
-    static Outcome outcome(CompletableFuture<Outcome> answer) {
-        return answer.orTimeout(10, TimeUnit.SECONDS).join();
+    static Outcome outcome(CompletableFuture<Outcome> response) {
+        return response.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
-    static <T> T ok(Class<T> type, CompletableFuture<Outcome> answer) {
+    static <T> T ok(Class<T> type, CompletableFuture<Outcome> response) {
         return type.cast(
-                assertInstanceOf(Outcome.Success.class, outcome(answer)).response());
+                assertInstanceOf(Outcome.Success.class, outcome(response)).response());
     }
 
-    static void assertRefused(EtcdError refusal, CompletableFuture<Outcome> answer) {
-        assertEquals(Outcome.failure(refusal), outcome(answer));
+    static void assertRejected(EtcdError error, CompletableFuture<Outcome> response) {
+        assertEquals(Outcome.failure(error), outcome(response));
     }
 
     @Override

@@ -16,140 +16,140 @@ import org.junit.jupiter.api.Test;
 
 /** Spec L-5 to L-7, L-12, L-13, L-18: leaders come and go. */
 class LessorLeadershipTest {
-    private final LessorFixture environment = new LessorFixture();
+    private final LessorFixture fixture = new LessorFixture();
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     @Test
-    void follower_expiresNothing_andAnswersNothing() { // spec L-5, L-13, L-17
-        environment.grant(1, 5);
-        environment.passSeconds(60);
-        assertTrue(environment.exists(1));
-        LessorFixture.assertRefused(EtcdError.NOT_LEADER, environment.keepAliveLater(1));
-        LessorFixture.assertRefused(
-                EtcdError.NOT_LEADER, environment.ask(reply -> new Lessor.TimeToLive(1, false, reply)));
-        assertEquals(List.of(1L), environment.leases());
+    void follower_expiresNothingAndRejectsRequests() { // spec L-5, L-13, L-17
+        fixture.grant(1, 5);
+        fixture.advanceSeconds(60);
+        assertTrue(fixture.exists(1));
+        LessorFixture.assertRejected(EtcdError.NOT_LEADER, fixture.keepAliveLater(1));
+        LessorFixture.assertRejected(
+                EtcdError.NOT_LEADER, fixture.ask(callback -> new Lessor.TimeToLive(1, false, callback)));
+        assertEquals(List.of(1L), fixture.leases());
     }
 
     @Test
-    void newLeader_givesFullTimeAndAnElectionTimeout() { // spec L-6
-        environment.grant(1, 10);
-        environment.passSeconds(8);
-        environment.promote(2);
-        assertEquals(11, environment.timeToLive(1).getTTL());
-        environment.passSeconds(11);
-        assertTrue(environment.exists(1));
-        environment.passSeconds(1);
-        assertFalse(environment.exists(1));
+    void newLeader_grantsFullTtlPlusElectionTimeout() { // spec L-6
+        fixture.grant(1, 10);
+        fixture.advanceSeconds(8);
+        fixture.promote(2);
+        assertEquals(11, fixture.timeToLive(1).getTTL());
+        fixture.advanceSeconds(11);
+        assertTrue(fixture.exists(1));
+        fixture.advanceSeconds(1);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
     void promotion_waitsUntilEverythingIsApplied() { // spec L-13, faults L4
-        environment.member.holdReads();
-        environment.promote(2);
-        var keepAlive = environment.keepAliveLater(1);
-        environment.grant(1, 10);
-        environment.settle();
+        fixture.member.holdReads();
+        fixture.promote(2);
+        var keepAlive = fixture.keepAliveLater(1);
+        fixture.grant(1, 10);
+        fixture.settle();
         assertFalse(keepAlive.isDone());
-        environment.member.releaseReads();
+        fixture.member.releaseReads();
         assertEquals(
                 10, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
-        assertEquals(11, environment.timeToLive(1).getTTL());
+        assertEquals(11, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void promotionThatCannotBeConfirmed_isRefused_andTriedAgain() { // errors.md: not a primary lessor
-        environment.grant(1, 10);
-        environment.member.holdReads();
-        environment.promote(2);
-        var keepAlive = environment.keepAliveLater(1);
-        environment.settle();
-        environment.member.refuseReads(EtcdError.TIMEOUT);
-        environment.member.releaseReads();
+    void promotionUnconfirmed_rejectsRequestsAndRetries() { // errors.md: not a primary lessor
+        fixture.grant(1, 10);
+        fixture.member.holdReads();
+        fixture.promote(2);
+        var keepAlive = fixture.keepAliveLater(1);
+        fixture.settle();
+        fixture.member.rejectReads(EtcdError.TIMEOUT);
+        fixture.member.releaseReads();
         assertEquals(
                 10, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
 
-        environment.demote(3);
-        environment.promote(4);
-        var refused = environment.keepAliveLater(1);
-        environment.pass(Duration.ofMillis(500));
-        LessorFixture.assertRefused(EtcdError.NOT_PRIMARY_LESSOR, refused);
-        environment.member.refuseReads(null);
-        environment.pass(Duration.ofMillis(500));
-        assertEquals(10, environment.keepAlive(1).getTTL());
+        fixture.demote(3);
+        fixture.promote(4);
+        var rejected = fixture.keepAliveLater(1);
+        fixture.advance(Duration.ofMillis(500));
+        LessorFixture.assertRejected(EtcdError.NOT_PRIMARY_LESSOR, rejected);
+        fixture.member.rejectReads(null);
+        fixture.advance(Duration.ofMillis(500));
+        assertEquals(10, fixture.keepAlive(1).getTTL());
     }
 
     @Test
-    void demotion_refusesWaiters_andStopsExpiry() { // spec L-12, faults L1, L8
-        environment.promote(2);
-        environment.grant(1, 5);
-        environment.member.holdProposals();
-        environment.passSeconds(6);
-        var waiting = environment.keepAliveLater(1);
-        environment.settle();
-        environment.demote(3);
-        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, waiting);
-        environment.member.releaseProposals(); // the revocation under way ends
-        assertFalse(environment.exists(1));
-        environment.grant(2, 5);
-        environment.member.takeProposed();
-        environment.passSeconds(60);
-        assertEquals(List.of(), environment.member.takeProposed());
-        environment.promote(5);
-        environment.passSeconds(7);
-        assertFalse(environment.exists(2));
+    void demotion_failsWaitersAndStopsExpiry() { // spec L-12, faults L1, L8
+        fixture.promote(2);
+        fixture.grant(1, 5);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        var waiting = fixture.keepAliveLater(1);
+        fixture.settle();
+        fixture.demote(3);
+        LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, waiting);
+        fixture.member.releaseProposals(); // the revocation under way ends
+        assertFalse(fixture.exists(1));
+        fixture.grant(2, 5);
+        fixture.member.takeProposed();
+        fixture.advanceSeconds(60);
+        assertEquals(List.of(), fixture.member.takeProposed());
+        fixture.promote(5);
+        fixture.advanceSeconds(7);
+        assertFalse(fixture.exists(2));
     }
 
     @Test
-    void questionsThatMeetADemotion_areToldSo() { // spec L-12: the next leader is to answer
-        environment.member.holdReads();
-        environment.promote(2);
-        var keepAlive = environment.keepAliveLater(1);
-        var question = environment.ask(reply -> new Lessor.TimeToLive(1, false, reply));
-        environment.settle();
-        environment.demote(0);
-        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, keepAlive);
-        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, question);
+    void demotionWhileRequestsWait_failsThemAsLeaderChanged() { // spec L-12: the next leader is to answer
+        fixture.member.holdReads();
+        fixture.promote(2);
+        var keepAlive = fixture.keepAliveLater(1);
+        var request = fixture.ask(callback -> new Lessor.TimeToLive(1, false, callback));
+        fixture.settle();
+        fixture.demote(0);
+        LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, keepAlive);
+        LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, request);
     }
 
     @Test
-    void sleepingLeader_confirmsBeforeItRenewsOrRevokes() { // spec L-13, faults L1
-        environment.promote(2);
-        environment.grant(1, 5);
-        environment.grant(2, 60);
-        environment.member.holdReads();
-        environment.member.takeProposed();
-        environment.sleep(Duration.ofSeconds(20));
-        var keepAlive = environment.keepAliveLater(2);
-        environment.passSeconds(2);
+    void stalledLeader_confirmsBeforeItRenewsOrRevokes() { // spec L-13, faults L1
+        fixture.promote(2);
+        fixture.grant(1, 5);
+        fixture.grant(2, 60);
+        fixture.member.holdReads();
+        fixture.member.takeProposed();
+        fixture.stall(Duration.ofSeconds(20));
+        var keepAlive = fixture.keepAliveLater(2);
+        fixture.advanceSeconds(2);
         assertFalse(keepAlive.isDone());
-        assertEquals(List.of(), environment.member.takeProposed());
-        environment.member.releaseReads();
+        assertEquals(List.of(), fixture.member.takeProposed());
+        fixture.member.releaseReads();
         assertEquals(
                 60, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
-        environment.passSeconds(1);
-        assertFalse(environment.exists(1));
+        fixture.advanceSeconds(1);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
     void leadershipSeenBeforeThePromotion_makesRequestsWaitForIt() {
-        environment.grant(1, 10);
-        environment.member.lead(2);
-        var early = environment.keepAliveLater(1);
-        environment.settle();
+        fixture.grant(1, 10);
+        fixture.member.lead(2);
+        var early = fixture.keepAliveLater(1);
+        fixture.settle();
         assertFalse(early.isDone());
-        environment.promote(2);
+        fixture.promote(2);
         assertEquals(10, LessorFixture.ok(LeaseKeepAliveResponse.class, early).getTTL());
-        environment.demote(0);
-        environment.member.lead(3);
-        var lost = environment.keepAliveLater(1);
-        environment.settle();
-        environment.member.follow(0, 4);
-        environment.pass(Duration.ofMillis(500));
-        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, lost);
+        fixture.demote(0);
+        fixture.member.lead(3);
+        var lost = fixture.keepAliveLater(1);
+        fixture.settle();
+        fixture.member.follow(0, 4);
+        fixture.advance(Duration.ofMillis(500));
+        LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, lost);
     }
 
     @Test
@@ -168,152 +168,152 @@ class LessorLeadershipTest {
     }
 
     @Test
-    void longLease_isCheckpointed_andTheNextLeaderGoesOnFromThere() { // spec L-7, faults L2
-        environment.promote(2);
-        environment.grant(1, 1000);
-        environment.grant(2, 299);
-        environment.grant(3, 301);
-        environment.member.takeProposed();
-        environment.passSeconds(290);
-        assertEquals(List.of(), environment.member.takeProposed());
-        environment.keepAlive(2);
-        environment.passSeconds(11);
+    void longLease_nextLeaderContinuesFromCheckpoint() { // spec L-7, faults L2
+        fixture.promote(2);
+        fixture.grant(1, 1000);
+        fixture.grant(2, 299);
+        fixture.grant(3, 301);
+        fixture.member.takeProposed();
+        fixture.advanceSeconds(290);
+        assertEquals(List.of(), fixture.member.takeProposed());
+        fixture.keepAlive(2);
+        fixture.advanceSeconds(11);
         assertEquals(
                 List.of(LeaseCheckpoint.newBuilder()
                         .setID(1)
                         .setRemainingTTL(701)
                         .build()),
                 checkpoints());
-        environment.passSeconds(100);
-        environment.demote(3);
-        environment.promote(4);
+        fixture.advanceSeconds(100);
+        fixture.demote(3);
+        fixture.promote(4);
         // At most the time that was left at the checkpoint, plus an election timeout.
-        assertEquals(702, environment.timeToLive(1).getTTL());
+        assertEquals(702, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void keepAlive_clearsTheCheckpointBeforeItIsAnswered() { // spec L-7
-        environment.promote(2);
-        environment.grant(1, 1000);
-        environment.passSeconds(301);
-        environment.member.takeProposed();
-        environment.member.holdProposals();
-        var keepAlive = environment.keepAliveLater(1);
-        environment.settle();
+    void keepAlive_clearsCheckpointBeforeResponding() { // spec L-7
+        fixture.promote(2);
+        fixture.grant(1, 1000);
+        fixture.advanceSeconds(301);
+        fixture.member.takeProposed();
+        fixture.member.holdProposals();
+        var keepAlive = fixture.keepAliveLater(1);
+        fixture.settle();
         assertFalse(keepAlive.isDone());
-        environment.member.releaseProposals();
+        fixture.member.releaseProposals();
         assertEquals(
                 1000, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
         assertEquals(List.of(LeaseCheckpoint.newBuilder().setID(1).build()), checkpoints());
-        environment.keepAlive(1);
-        assertEquals(List.of(), environment.member.takeProposed()); // nothing left to clear
-        environment.demote(3);
-        environment.promote(4);
-        assertEquals(1001, environment.timeToLive(1).getTTL());
+        fixture.keepAlive(1);
+        assertEquals(List.of(), fixture.member.takeProposed()); // nothing left to clear
+        fixture.demote(3);
+        fixture.promote(4);
+        assertEquals(1001, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void deposedLeaderThatDoesNotKnowYet_endsNothing_andRecordsNothing() { // spec L-7, faults L1
-        environment.promote(2);
-        environment.grant(1, 5);
-        environment.grant(2, 1000);
-        environment.member.takeProposed();
-        environment.member.follow(3, 3);
-        environment.passSeconds(301);
-        assertTrue(environment.exists(1));
-        assertEquals(List.of(), environment.member.takeProposed());
+    void unawareDeposedLeader_proposesNothing() { // spec L-7, faults L1
+        fixture.promote(2);
+        fixture.grant(1, 5);
+        fixture.grant(2, 1000);
+        fixture.member.takeProposed();
+        fixture.member.follow(3, 3);
+        fixture.advanceSeconds(301);
+        assertTrue(fixture.exists(1));
+        assertEquals(List.of(), fixture.member.takeProposed());
     }
 
     @Test
-    void deposedLeaderThatDoesNotKnowYet_renewsNothingWhoseCheckpointIsToBeCleared() { // spec L-12
-        environment.promote(2);
-        environment.grant(1, 1000);
-        environment.passSeconds(301);
-        environment.member.follow(3, 3);
-        LessorFixture.assertRefused(EtcdError.LEADER_CHANGED, environment.keepAliveLater(1));
+    void unawareDeposedLeader_doesNotRenewCheckpointedLease() { // spec L-12
+        fixture.promote(2);
+        fixture.grant(1, 1000);
+        fixture.advanceSeconds(301);
+        fixture.member.follow(3, 3);
+        LessorFixture.assertRejected(EtcdError.LEADER_CHANGED, fixture.keepAliveLater(1));
     }
 
     private List<LeaseCheckpoint> checkpoints() {
-        return environment.member.takeProposed().stream()
+        return fixture.member.takeProposed().stream()
                 .filter(InternalRaftRequest::hasLeaseCheckpoint)
                 .flatMap(request -> request.getLeaseCheckpoint().getCheckpointsList().stream())
                 .toList();
     }
 
     @Test
-    void failedLessor_beginsAnewFromTheAppliedState() {
-        environment.promote(2);
-        environment.grant(1, 10);
-        environment.passSeconds(5);
-        environment.lessor.tell(new Lessor.KeepAlive(1, outcome -> {
+    void lessorFails_restartsFromAppliedState() {
+        fixture.promote(2);
+        fixture.grant(1, 10);
+        fixture.advanceSeconds(5);
+        fixture.lessor.tell(new Lessor.KeepAlive(1, outcome -> {
             throw new IllegalStateException("the API layer broke its promise");
         }));
-        environment.settle();
-        assertEquals(11, environment.timeToLive(1).getTTL()); // as after a change of leader
-        environment.passSeconds(12);
-        assertFalse(environment.exists(1));
+        fixture.settle();
+        assertEquals(11, fixture.timeToLive(1).getTTL()); // as after a change of leader
+        fixture.advanceSeconds(12);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void checkpointDueWhileAClearIsUnderWay_doesNotOutlastTheRenewal() { // spec L-2, L-7
-        environment.promote(2);
-        environment.grant(1, 2000);
-        environment.passSeconds(301);
-        environment.member.holdProposals(); // a slow disk
-        var keepAlive = environment.keepAliveLater(1);
-        environment.passSeconds(302);
-        environment.member.releaseProposals();
+    void checkpointDueDuringClear_doesNotOutlastRenewal() { // spec L-2, L-7
+        fixture.promote(2);
+        fixture.grant(1, 2000);
+        fixture.advanceSeconds(301);
+        fixture.member.holdProposals(); // a slow disk
+        var keepAlive = fixture.keepAliveLater(1);
+        fixture.advanceSeconds(302);
+        fixture.member.releaseProposals();
         assertEquals(
                 2000, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
-        environment.demote(3);
-        environment.promote(4);
-        assertEquals(2001, environment.timeToLive(1).getTTL());
+        fixture.demote(3);
+        fixture.promote(4);
+        assertEquals(2001, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void expiryUnderWay_sparesANewLeaseWithTheSameId() { // spec L-2
-        environment.member.enableAllFeatures();
-        environment.promote(2);
-        environment.grant(1, 5);
-        environment.member.holdProposals();
-        environment.passSeconds(6);
-        environment.revoke(1);
-        environment.grant(1, 60);
-        environment.member.releaseProposals();
-        environment.passSeconds(59);
-        assertTrue(environment.exists(1));
-        environment.passSeconds(2);
-        assertFalse(environment.exists(1));
+    void revocationInFlight_sparesNewLeaseWithSameId() { // spec L-2
+        fixture.member.enableAllFeatures();
+        fixture.promote(2);
+        fixture.grant(1, 5);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        fixture.revoke(1);
+        fixture.grant(1, 60);
+        fixture.member.releaseProposals();
+        fixture.advanceSeconds(59);
+        assertTrue(fixture.exists(1));
+        fixture.advanceSeconds(2);
+        assertFalse(fixture.exists(1));
     }
 
     @Test
-    void checkpointUnderWay_sparesANewLeaseWithTheSameId() { // spec L-2, L-7
-        environment.member.enableAllFeatures();
-        environment.promote(2);
-        environment.grant(1, 1000);
-        environment.member.holdProposals();
-        environment.passSeconds(301);
-        environment.revoke(1);
-        environment.grant(1, 1000);
-        environment.member.releaseProposals();
-        environment.demote(3);
-        environment.promote(4);
-        assertEquals(1001, environment.timeToLive(1).getTTL());
+    void checkpointInFlight_sparesNewLeaseWithSameId() { // spec L-2, L-7
+        fixture.member.enableAllFeatures();
+        fixture.promote(2);
+        fixture.grant(1, 1000);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(301);
+        fixture.revoke(1);
+        fixture.grant(1, 1000);
+        fixture.member.releaseProposals();
+        fixture.demote(3);
+        fixture.promote(4);
+        assertEquals(1001, fixture.timeToLive(1).getTTL());
     }
 
     @Test
-    void lessorRestartsWithAnExpiryUnderWay_doesNotRenewThatLease() { // spec L-2
-        environment.promote(2);
-        environment.grant(1, 5);
-        environment.grant(2, 60);
-        environment.member.holdProposals();
-        environment.passSeconds(6);
-        environment.lessor.tell(new Lessor.KeepAlive(2, outcome -> {
+    void restartWithRevocationInFlight_doesNotRenewThatLease() { // spec L-2
+        fixture.promote(2);
+        fixture.grant(1, 5);
+        fixture.grant(2, 60);
+        fixture.member.holdProposals();
+        fixture.advanceSeconds(6);
+        fixture.lessor.tell(new Lessor.KeepAlive(2, outcome -> {
             throw new IllegalStateException("restarts the lessor");
         }));
-        var keepAlive = environment.keepAliveLater(1);
-        environment.settle();
-        environment.member.releaseProposals();
+        var keepAlive = fixture.keepAliveLater(1);
+        fixture.settle();
+        fixture.member.releaseProposals();
         assertEquals(
                 0, LessorFixture.ok(LeaseKeepAliveResponse.class, keepAlive).getTTL());
     }

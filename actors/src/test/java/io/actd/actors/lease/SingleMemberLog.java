@@ -63,8 +63,8 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     private final Deque<ReadTask> heldReads = new ArrayDeque<>();
     private volatile RaftStatus status = new RaftStatus(RoleName.FOLLOWER, 0, 1, 0);
     private volatile Consumer<List<LeaseChange>> onChanges = changes -> {};
-    private @Nullable EtcdError proposalRefusal;
-    private @Nullable EtcdError readRefusal;
+    private @Nullable EtcdError proposalError;
+    private @Nullable EtcdError readError;
     private boolean holdProposals;
     private boolean holdReads;
     private long index;
@@ -112,12 +112,12 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
         status = new RaftStatus(RoleName.FOLLOWER, leader, term, 0);
     }
 
-    public synchronized void refuseProposals(@Nullable EtcdError refusal) {
-        proposalRefusal = refusal;
+    public synchronized void rejectProposals(@Nullable EtcdError error) {
+        proposalError = error;
     }
 
-    synchronized void refuseReads(@Nullable EtcdError refusal) {
-        readRefusal = refusal;
+    synchronized void rejectReads(@Nullable EtcdError error) {
+        readError = error;
     }
 
     synchronized void holdProposals() {
@@ -172,7 +172,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
                 .build()));
     }
 
-    void limitReplies(long bytes) {
+    void limitResponses(long bytes) {
         memory = memory.withLimit(MemoryBudgets.Budget.REPLIES, bytes);
     }
 
@@ -218,33 +218,33 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public synchronized void propose(Command command, ResponseCallback reply) {
+    public synchronized void propose(Command command, ResponseCallback callback) {
         proposed.add(command.request());
-        if (proposalRefusal != null) reply.complete(Outcome.failure(proposalRefusal));
-        else if (holdProposals) heldProposals.add(() -> reply.complete(apply(command)));
-        else reply.complete(apply(command));
+        if (proposalError != null) callback.complete(Outcome.failure(proposalError));
+        else if (holdProposals) heldProposals.add(() -> callback.complete(apply(command)));
+        else callback.complete(apply(command));
     }
 
     @Override
-    public synchronized void proposeInTerm(long term, Command command, ResponseCallback reply) {
-        if (status.isLeader() && status.term() == term) propose(command, reply);
-        else reply.complete(Outcome.failure(EtcdError.LEADER_CHANGED));
+    public synchronized void proposeInTerm(long term, Command command, ResponseCallback callback) {
+        if (status.isLeader() && status.term() == term) propose(command, callback);
+        else callback.complete(Outcome.failure(EtcdError.LEADER_CHANGED));
     }
 
     @Override
     public synchronized void linearizableRead(ReadTask task) {
-        if (readRefusal != null) task.reject(readRefusal);
+        if (readError != null) task.reject(readError);
         else if (holdReads) heldReads.add(task);
         else task.run();
     }
 
     @Override
-    public void changeMembers(MemberChange change, ResponseCallback reply) {
+    public void changeMembers(MemberChange change, ResponseCallback callback) {
         throw new AssertionError("nobody changes members here: " + change);
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback reply) {
+    public void transferLeadership(long to, ResponseCallback callback) {
         throw new AssertionError("nobody hands leadership over here");
     }
 
@@ -264,7 +264,7 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<ExitReason> ended() {
+    public CompletionStage<ExitReason> whenExited() {
         return new CompletableFuture<>();
     }
 
@@ -314,17 +314,17 @@ public final class SingleMemberLog implements MemberApi, AutoCloseable {
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback reply) {
+    public void keepAlive(long leaseId, ResponseCallback callback) {
         throw new AssertionError("nobody asks for leases here");
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
         throw new AssertionError("nobody asks for leases here");
     }
 
     @Override
-    public void leases(ResponseCallback reply) {
+    public void leases(ResponseCallback callback) {
         throw new AssertionError("nobody asks for leases here");
     }
 

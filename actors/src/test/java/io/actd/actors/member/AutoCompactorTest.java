@@ -84,7 +84,7 @@ class AutoCompactorTest {
         return new MemberConfig(
                 Member.getDefaultInstance(),
                 9,
-                MemberConfig.Start.FOUND,
+                MemberConfig.Start.BOOTSTRAP,
                 List.of(),
                 Path.of("none"),
                 Path.of("none"),
@@ -116,7 +116,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void revisionMode_keepsANumberOfRevisions_everyFiveMinutes() {
+    void revisionMode_keepsRetainedRevisions() {
         var compactor = new Running(new AutoCompaction.Revisions(100), Duration.ofMinutes(5)).leading();
         assertEquals(List.of(), compactor.ticks(1, 99)); // revision 100: nothing to do
         assertEquals(List.of(50L), compactor.ticks(1, 50));
@@ -136,7 +136,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void periodicMode_compactsToOneRetentionAgo_everyHour() {
+    void periodicMode_compactsHourlyToOneRetentionAgo() {
         var compactor = new Running(new AutoCompaction.Periodic(Duration.ofHours(2)), Duration.ofMinutes(6)).leading();
         // Revision 1, 11, 21 … at the ticks.
         assertEquals(List.of(), compactor.ticks(19, 10));
@@ -147,7 +147,7 @@ class AutoCompactorTest {
     }
 
     @Test
-    void followerSamplesToo_soThatALaterLeaderCompactsAtOnce() {
+    void followerBecomesLeader_compactsFromEarlierSamples() {
         var compactor = new Running(new AutoCompaction.Periodic(Duration.ofHours(1)), Duration.ofMinutes(6));
         assertEquals(List.of(), compactor.ticks(30, 10));
         compactor.leading();
@@ -165,16 +165,16 @@ class AutoCompactorTest {
     void failedPeriodicCompaction_isTriedAtTheNextSample() {
         var compactor = new Running(new AutoCompaction.Periodic(Duration.ofHours(1)), Duration.ofMinutes(6)).leading();
         compactor.ticks(9, 10);
-        member.refuseProposals(EtcdError.TIMEOUT);
+        member.rejectProposals(EtcdError.TIMEOUT);
         assertEquals(List.of(1L), compactor.ticks(1, 10));
         assertEquals(List.of(11L), compactor.ticks(1, 10));
-        member.refuseProposals(null);
+        member.rejectProposals(null);
         assertEquals(List.of(21L), compactor.ticks(1, 10));
         assertEquals(List.of(), compactor.ticks(9, 10));
     }
 
     @Test
-    void quietStore_isNotCompactedTwice() {
+    void idleStore_isNotCompactedTwice() {
         var compactor = new Running(new AutoCompaction.Periodic(Duration.ofHours(1)), Duration.ofMinutes(6)).leading();
         puts(5);
         assertEquals(List.of(1L, 6L), compactor.ticks(60, 0));

@@ -31,11 +31,11 @@ class ClusterVersionPolicyTest {
                 "3.7.0+2.actd-0.2.0, 3.7.0+1.actd-0.1.0 3.7.0+1.actd-0.1.0, -",
                 "3.6.0, 3.7.0+1.actd-0.1.0 3.7.0+1.actd-0.1.0, 3.7.0+1.actd-0.1.0",
             })
-    void cluster_speaksTheLowestVersion(@Nullable String present, String members, @Nullable String decided) {
+    void memberVersions_decideTheLowest(@Nullable String current, String members, @Nullable String decided) {
         var versions = Arrays.asList(Stream.of(members.split(" "))
                 .map(text -> text.equals("?") ? null : ServerVersion.parse(text))
                 .toArray(ServerVersion[]::new));
-        var decision = ClusterVersionPolicy.of(present == null ? null : ServerVersion.parse(present), versions);
+        var decision = ClusterVersionPolicy.of(current == null ? null : ServerVersion.parse(current), versions);
         if (decided == null) assertNull(decision);
         else assertEquals(ServerVersion.parse(decided), decision);
     }

@@ -73,7 +73,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void othersAreRemoved_votersAndLearners() {
+    void otherVotersAndLearners_areRemoved() {
         add(1, false);
         add(2, false);
         add(3, false);
@@ -86,7 +86,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void whatIsNotCommitted_isThrownAway() {
+    void uncommittedEntries_areDiscarded() {
         add(1, false);
         add(2, false);
         log.forEach(state::apply);
@@ -116,7 +116,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void alone_changesNothing() {
+    void singleMember_changesNothing() {
         add(1, false);
         log.forEach(state::apply);
         assertEquals(List.of(), forced(1, 1).changes());

@@ -54,7 +54,7 @@ public final class ManualClock implements Clock {
         nanos.set(time.toNanos());
     }
 
-    public void pass(Duration time) {
+    public void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 

@@ -77,7 +77,7 @@ class MemberTest {
         var config = new MemberConfig(
                 self,
                 0x48276a8f75b6a87L,
-                MemberConfig.Start.FOUND,
+                MemberConfig.Start.BOOTSTRAP,
                 List.of(self.toBuilder().clearClientURLs().build()),
                 dir,
                 dir.resolve("member").resolve("wal"),
@@ -122,10 +122,10 @@ class MemberTest {
     }
 
     private static CompletableFuture<Outcome> propose(MemberApi api, InternalRaftRequest.Builder request) {
-        var answered = new CompletableFuture<Outcome>();
+        var result = new CompletableFuture<Outcome>();
         request.setHeader(RequestHeader.newBuilder().setID(api.nextRequestId()));
-        api.propose(io.actd.persistence.state.Command.of(request.build()), answered::complete);
-        return answered;
+        api.propose(io.actd.persistence.state.Command.of(request.build()), result::complete);
+        return result;
     }
 
     private static CompletableFuture<Outcome> put(MemberApi api, String key, String value) {
@@ -154,8 +154,8 @@ class MemberTest {
                                 .setAlarm(AlarmType.NOSPACE)));
     }
 
-    private static void ok(CompletableFuture<Outcome> answer) throws Exception {
-        assertInstanceOf(Outcome.Success.class, answer.get(20, TimeUnit.SECONDS));
+    private static void ok(CompletableFuture<Outcome> response) throws Exception {
+        assertInstanceOf(Outcome.Success.class, response.get(20, TimeUnit.SECONDS));
     }
 
     private static void awaitAlarm(MemberApi api) throws InterruptedException {
@@ -167,27 +167,27 @@ class MemberTest {
     }
 
     private static RangeResponse get(MemberApi api, String key) throws Exception {
-        var answered = new CompletableFuture<Outcome>();
+        var result = new CompletableFuture<Outcome>();
         api.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                answered.complete(api.state()
+                result.complete(api.state()
                         .range(RangeRequest.newBuilder()
                                 .setKey(ByteString.copyFromUtf8(key))
                                 .build()));
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                answered.complete(Outcome.failure(refusal));
+            public void reject(EtcdError error) {
+                result.complete(Outcome.failure(error));
             }
         });
-        var ok = assertInstanceOf(Outcome.Success.class, answered.get(10, TimeUnit.SECONDS));
+        var ok = assertInstanceOf(Outcome.Success.class, result.get(10, TimeUnit.SECONDS));
         return (RangeResponse) ok.response();
     }
 
     @Test
-    void putThenStopAndStart_valueRevisionAndTermAreThere() throws Exception {
+    void restartAfterPut_keepsValueRevisionAndTerm() throws Exception {
         var first = start(StorageSettings.DEFAULT);
         var ok = assertInstanceOf(
                 Outcome.Success.class, put(first.api(), "foo", "bar").get(10, TimeUnit.SECONDS));
@@ -206,20 +206,20 @@ class MemberTest {
     }
 
     @Test
-    void lists_useAtMostHalfOfTheProcessors() throws Exception {
+    void listExecutor_usesAtMostHalfOfTheCpus() throws Exception {
         var running = start(StorageSettings.DEFAULT);
         var threads = ConcurrentHashMap.<Thread>newKeySet();
-        var parts = Stream.generate(() -> CompletableFuture.runAsync(
+        var dependencies = Stream.generate(() -> CompletableFuture.runAsync(
                         () -> threads.add(Thread.currentThread()), running.api().listExecutor()))
                 .limit(100)
                 .toArray(CompletableFuture[]::new);
-        CompletableFuture.allOf(parts).get(20, TimeUnit.SECONDS);
+        CompletableFuture.allOf(dependencies).get(20, TimeUnit.SECONDS);
         assertTrue(threads.size() <= (Runtime.getRuntime().availableProcessors() + 1) / 2, threads.toString());
         stop(running);
     }
 
     @Test
-    void everyCallerThatStopsTheMember_isTold() throws Exception {
+    void concurrentStopRequests_allGetAResponse() throws Exception {
         var running = start(StorageSettings.DEFAULT);
         // Holds up the thread that writes the store, so that the member can not stop between the two requests.
         var held = new CompletableFuture<Void>();
@@ -237,13 +237,13 @@ class MemberTest {
     }
 
     @Test
-    void storeLosesEverythingUnflushed_logBringsItBack() throws Exception {
+    void unflushedDataIsLost_isReplayedFromWal() throws Exception {
         var memory = new MemoryBackend();
         var storage = StorageSettings.DEFAULT.withEngine((directory, environment) -> memory);
         var first = start(storage);
-        var answers = new ArrayList<CompletableFuture<Outcome>>();
-        for (int i = 0; i < 5000; i++) answers.add(put(first.api(), "k" + i % 100, "v" + i));
-        for (var answer : answers) assertInstanceOf(Outcome.Success.class, answer.get(20, TimeUnit.SECONDS));
+        var responses = new ArrayList<CompletableFuture<Outcome>>();
+        for (int i = 0; i < 5000; i++) responses.add(put(first.api(), "k" + i % 100, "v" + i));
+        for (var response : responses) assertInstanceOf(Outcome.Success.class, response.get(20, TimeUnit.SECONDS));
         long revision = first.api().state().store().revision();
         first.system().terminate();
         first.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
@@ -256,20 +256,19 @@ class MemberTest {
     }
 
     @Test
-    void failedLogWrite_stopsTheMemberAndAnswersEverybody() throws Exception {
+    void walWriteFails_memberExitsAndFailsRequests() throws Exception {
         var running = start(StorageSettings.DEFAULT);
         failpoints.arm("wal-after-write-before-sync", name -> {
             throw new java.io.UncheckedIOException(new java.io.IOException("injected"));
         });
-        var refused = assertInstanceOf(
+        var failure = assertInstanceOf(
                 Outcome.Failure.class, put(running.api(), "foo", "bar").get(20, TimeUnit.SECONDS));
-        assertEquals(EtcdError.STOPPED, refused.error());
+        assertEquals(EtcdError.STOPPED, failure.error());
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
     }
 
     @Test
-    void diskNearlyFull_stopsWritesOnly_untilThereIsSpaceAndTheAlarmIsDisarmed()
-            throws Exception { // spec MT-7; faults D20
+    void diskNearlyFull_rejectsWritesUntilAlarmIsDisarmed() throws Exception { // spec MT-7; faults D20
         var small = new SimulatedDisk();
         disk = small;
         diskReserveBytes = 1 << 20;
@@ -295,7 +294,7 @@ class MemberTest {
     }
 
     @Test
-    void noRoomForAFlush_endsTheMember_andNothingAnsweredIsLost() throws Exception { // faults D20
+    void noSpaceForFlush_memberExitsWithoutLosingWrites() throws Exception { // faults D20
         var small = new SimulatedDisk();
         disk = small;
         Files.createDirectories(dir.resolve("member").resolve("snap")); // LevelDB uses the real disk
@@ -311,15 +310,17 @@ class MemberTest {
         small.limitTo(0);
         ok(put(running.api(), "foo", "still in the log"));
         assertEquals(
-                ExitReason.FAILED, running.api().ended().toCompletableFuture().get(20, TimeUnit.SECONDS));
+                ExitReason.FAILED,
+                running.api().whenExited().toCompletableFuture().get(20, TimeUnit.SECONDS));
         running.system().getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);
 
         opened.getLast().close(); // as if its process had ended
         small.closeAll();
         small.limitTo(Long.MAX_VALUE);
-        var again = start(storage);
+        var retryable = start(storage);
         assertEquals(
-                "still in the log", get(again.api(), "foo").getKvs(0).getValue().toStringUtf8());
-        stop(again);
+                "still in the log",
+                get(retryable.api(), "foo").getKvs(0).getValue().toStringUtf8());
+        stop(retryable);
     }
 }

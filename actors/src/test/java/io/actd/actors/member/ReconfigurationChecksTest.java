@@ -35,7 +35,7 @@ class ReconfigurationChecksTest {
     private void connectedForLong(long... peers) {
         for (int i = 0; i <= 5; i++) {
             for (long peer : peers) connections.recordMessage(peer);
-            clock.pass(Duration.ofSeconds(1));
+            clock.advance(Duration.ofSeconds(1));
         }
     }
 
@@ -50,7 +50,7 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void lastOfOne_cannotBeRemoved_butAnotherAdded() {
+    void singleVoter_allowsAddButNotRemove() {
         voters(1, 1);
         assertNull(add(false));
         assertNull(add(true));
@@ -58,7 +58,7 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void voterIsAdded_onlyIfEnoughAreStarted_learnersDoNotMatter() {
+    void tooFewStarted_rejectsVoterButAllowsLearner() {
         voters(2, 3);
         connectedForLong(2, 3);
         assertEquals(EtcdError.NOT_ENOUGH_STARTED, add(false));
@@ -66,7 +66,7 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void anyIsAdded_onlyIfAllOfThreeAreConnectedForLong() {
+    void peerConnectedTooBriefly_rejectsAdd() {
         voters(3, 3);
         connectedForLong(2);
         connections.recordMessage(3);
@@ -77,17 +77,17 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void connectionThatBroke_countsAnew() {
+    void peersReconnected_areNotHealthyYet() {
         voters(3, 3);
         connectedForLong(2, 3);
-        clock.pass(Duration.ofSeconds(3));
+        clock.advance(Duration.ofSeconds(3));
         connections.recordMessage(2);
         connections.recordMessage(3);
         assertEquals(EtcdError.UNHEALTHY, add(true));
     }
 
     @Test
-    void deadVoter_mayGo_aLiveOneOnlyIfTheRestIsHealthy() {
+    void oneVoterDown_onlyThatOneMayBeRemoved() {
         voters(3, 3);
         connectedForLong(2);
         assertNull(remove(3));
@@ -99,7 +99,7 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void voterIsRemoved_onlyIfEnoughOfTheRestAreStarted() {
+    void removalLeavesTooFewStarted_isRejected() {
         voters(2, 3);
         connectedForLong(2, 3);
         assertEquals(EtcdError.NOT_ENOUGH_STARTED, remove(2));
@@ -107,7 +107,7 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void learner_mayAlwaysGo_andIsPromotedOnlyAmongEnoughStarted() {
+    void tooFewStarted_learnerMayBeRemovedButNotPromoted() {
         voters(1, 3);
         member(4, "", true);
         assertNull(remove(4));
@@ -118,12 +118,12 @@ class ReconfigurationChecksTest {
     }
 
     @Test
-    void longestConnected_isTheHeir() { // spec OP-62
+    void severalPeers_longestConnectedIsTransferee() { // spec OP-62
         connectedForLong(2);
         connections.recordMessage(2);
         connections.recordMessage(3);
         assertEquals(2, connections.longestConnected(java.util.Set.of(2L, 3L)).getAsLong());
-        clock.pass(Duration.ofSeconds(3));
+        clock.advance(Duration.ofSeconds(3));
         assertEquals(
                 true, connections.longestConnected(java.util.Set.of(2L, 3L)).isEmpty());
     }

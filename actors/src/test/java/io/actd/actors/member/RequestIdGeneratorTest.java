@@ -20,14 +20,14 @@ class RequestIdGeneratorTest {
 
     // spec FM-41: requests that an earlier process left in the log must not be taken for requests of this one
     @Test
-    void restarted_repeatsNone() {
+    void restartedMember_repeatsNoId() {
         draw(new RequestIdGenerator(MEMBER, START));
         draw(new RequestIdGenerator(MEMBER, START + 1_000));
     }
 
     // spec FM-41
     @Test
-    void startedTogether_haveNoneInCommon() {
+    void membersStartedTogether_shareNoId() {
         draw(new RequestIdGenerator(MEMBER, START));
         draw(new RequestIdGenerator(MEMBER + 1, START));
     }

@@ -19,7 +19,7 @@ public final class InMemoryNetwork implements PeerNetwork {
     private record Link(long from, long to) {}
 
     private final Map<Long, PeerListener> listeners = new ConcurrentHashMap<>();
-    private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+    private final Set<Link> disconnect = ConcurrentHashMap.newKeySet();
     private volatile Predicate<PeerMessage> dropped = message -> false;
     private volatile Predicate<PeerMessage> unsent = message -> false;
 
@@ -31,7 +31,7 @@ public final class InMemoryNetwork implements PeerNetwork {
     /** Connects a member; replaces the connection of its last process. */
     public PeerTransport open(long self, PeerListener listener) {
         listeners.put(self, listener);
-        return new Door(listener);
+        return new Transport(listener);
     }
 
     /** Disconnects that member, as if its process had ended. */
@@ -40,28 +40,28 @@ public final class InMemoryNetwork implements PeerNetwork {
     }
 
     /** Silently loses all messages from {@code from} to {@code to}. */
-    public void cut(long from, long to) {
-        cut.add(new Link(from, to));
+    public void disconnect(long from, long to) {
+        disconnect.add(new Link(from, to));
     }
 
-    public void cutBothWays(long one, long other) {
-        cut(one, other);
-        cut(other, one);
+    public void disconnectBothWays(long one, long other) {
+        disconnect(one, other);
+        disconnect(other, one);
     }
 
     /** Cuts that member off from all members connected so far. */
     public void isolate(long member) {
-        for (long other : listeners.keySet()) if (other != member) cutBothWays(member, other);
+        for (long other : listeners.keySet()) if (other != member) disconnectBothWays(member, other);
     }
 
     /** Cuts every link between the two sides. */
     public void partition(Collection<Long> side, Collection<Long> other) {
-        for (long one : side) for (long two : other) cutBothWays(one, two);
+        for (long one : side) for (long two : other) disconnectBothWays(one, two);
     }
 
     /** Heals all links, and loses no more messages. */
     public void heal() {
-        cut.clear();
+        disconnect.clear();
         dropped = message -> false;
     }
 
@@ -71,15 +71,15 @@ public final class InMemoryNetwork implements PeerNetwork {
     }
 
     /** Does not send the messages that match, and tells their sender so. */
-    public void refuse(Predicate<PeerMessage> which) {
+    public void reject(Predicate<PeerMessage> which) {
         unsent = which;
     }
 
-    private final class Door implements PeerTransport {
+    private final class Transport implements PeerTransport {
         private final PeerListener self;
         private volatile Set<Long> known = Set.of();
 
-        Door(PeerListener self) {
+        Transport(PeerListener self) {
             this.self = self;
         }
 
@@ -89,23 +89,24 @@ public final class InMemoryNetwork implements PeerNetwork {
         }
 
         @Override
-        public synchronized void introduce(PeerAddress stranger) {
+        public synchronized void introduce(PeerAddress member) {
             var all = new HashSet<>(known);
-            all.add(stranger.memberId());
+            all.add(member.memberId());
             known = all;
         }
 
         @Override
         public void send(PeerMessage message) {
             long to = message.to();
-            if (!known.contains(to) || cut.contains(new Link(message.from(), to)) || dropped.test(message)) return;
+            if (!known.contains(to) || disconnect.contains(new Link(message.from(), to)) || dropped.test(message))
+                return;
             if (unsent.test(message)) {
-                self.unsent(message);
+                self.onUnsent(message);
                 return;
             }
             @Nullable PeerListener receiver = listeners.get(to);
-            if (receiver == null) self.lost(to);
-            else receiver.received(arriving(message));
+            if (receiver == null) self.onUnreachable(to);
+            else receiver.onMessage(arriving(message));
         }
     }
 

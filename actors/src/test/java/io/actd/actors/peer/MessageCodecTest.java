@@ -53,10 +53,10 @@ class MessageCodecTest {
     void changedBit_failsTheChecksum() {
         var frame = frame(MessageCodec.encode(new PeerMessage.Raft(SampleMessages.append(80, "put a", "add"))));
         for (int i = Integer.BYTES; i < frame.length; i++) {
-            var damaged = frame.clone();
-            damaged[i] ^= (byte) (1 << i % 8);
+            var corrupt = frame.clone();
+            corrupt[i] ^= (byte) (1 << i % 8);
             var channel = new EmbeddedChannel(new FrameDecoder());
-            assertThrows(CorruptedFrameException.class, () -> channel.writeInbound(Unpooled.wrappedBuffer(damaged)));
+            assertThrows(CorruptedFrameException.class, () -> channel.writeInbound(Unpooled.wrappedBuffer(corrupt)));
         }
     }
 
@@ -82,7 +82,7 @@ class MessageCodecTest {
 
     /** A broken invariant would crash the process. */
     @Test
-    void nonsense_breaksNoInvariant() {
+    void corruptBytes_breakNoInvariant() {
         var random = new SplittableRandom(7);
         SampleMessages.all().forEach(message -> {
             for (int i = 0; i < 300; i++) {
@@ -102,7 +102,7 @@ class MessageCodecTest {
         var envelope = Envelope.newBuilder();
         envelope.getLeaderResponseBuilder().setId(8).setError(99_999);
         assertEquals(
-                new PeerMessage.LeaderAnswer(1, 2, 8, ByteString.EMPTY, EtcdError.NOT_CAPABLE),
+                new PeerMessage.LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.NOT_CAPABLE),
                 MessageCodec.decode(envelope.build(), 1, 2));
     }
 

@@ -28,7 +28,7 @@ class PeerConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"https://etcd_1:2380", "http://stale:2380"})
-    void peerPortRequiresTls_soDoesArtery_whateverItsAddress(String url) {
+    void peerPortRequiresTls_arteryRequiresTls(String url) {
         assertTrue(PeerConfig.arteryHasTls(PeerConfig.of(new InetSocketAddress("127.0.0.1", 9), List.of(url), true)));
     }
 

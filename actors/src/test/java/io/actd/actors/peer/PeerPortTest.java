@@ -37,8 +37,8 @@ class PeerPortTest {
     private final List<Socket> sockets = new ArrayList<>();
 
     @BeforeAll
-    void meet() {
-        TcpMember.meet(one, two);
+    void introduceAll() {
+        TcpMember.introduceAll(one, two);
     }
 
     @AfterEach
@@ -139,7 +139,7 @@ class PeerPortTest {
     }
 
     @Test
-    void unknownMessage_isSkipped_andADamagedOneClosesTheConnection() throws Exception { // faults M4
+    void unknownOrCorruptMessage_isSkippedOrClosesConnection() throws Exception { // faults M4
         var socket = openChannel(8);
         var valid = frame(MessageCodec.encode(heartbeat(8, 2, 1)));
         socket.getOutputStream().write(frame(Envelope.newBuilder().setTerm(1).build()));

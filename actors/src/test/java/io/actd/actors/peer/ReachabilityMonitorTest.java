@@ -21,38 +21,38 @@ class ReachabilityMonitorTest {
     }
 
     @Test
-    void memberThatEnds_isUnreachableUntilItsNextLifeHasJoined() {
-        TcpMember.meet(one, two, three);
+    void memberStops_isUnreachableUntilItRejoins() {
+        TcpMember.introduceAll(one, two, three);
         for (var member : List.of(one, two, three)) awaitAllReachable(member);
 
         three.close();
-        one.await(() -> !one.sight().reaches(3) && one.lost.contains(3L));
+        one.await(() -> !one.reachability().isReachable(3) && one.lost.contains(3L));
         assertEquals("Up", state(one, 3), "nobody is downed for being unreachable");
-        two.await(() -> !two.sight().reaches(3));
+        two.await(() -> !two.reachability().isReachable(3));
 
         three = three.restart();
-        TcpMember.meet(one, two, three);
+        TcpMember.introduceAll(one, two, three);
         for (var member : List.of(one, two, three)) awaitAllReachable(member);
     }
 
     @Test
     @Tag("soak")
     void memberRemovedAndGone_doesNotKeepOthersFromComingBack() {
-        TcpMember.meet(one, two, three);
+        TcpMember.introduceAll(one, two, three);
         awaitAllReachable(one);
         three.close();
-        one.await(() -> !one.sight().reaches(3));
-        TcpMember.meet(one, two);
+        one.await(() -> !one.reachability().isReachable(3));
+        TcpMember.introduceAll(one, two);
 
         two = two.restart();
-        TcpMember.meet(one, two);
-        one.await(() -> one.sight().reaches(2));
-        two.await(() -> two.sight().reaches(1));
-        assertEquals(1, one.sight().peers().size());
+        TcpMember.introduceAll(one, two);
+        one.await(() -> one.reachability().isReachable(2));
+        two.await(() -> two.reachability().isReachable(1));
+        assertEquals(1, one.reachability().peers().size());
     }
 
     @Test
-    void membershipSpellsTheAddressesDifferently_theAnnouncedOnesAreUsed() {
+    void membershipSpellsAddressesDifferently_announcedOnesAreUsed() {
         var members = List.of(one, two, three);
         var spelled = members.stream()
                 .map(member -> new PeerAddress(
@@ -65,8 +65,8 @@ class ReachabilityMonitorTest {
     @Test
     @Tag("soak")
     void memberDownedInPekkoCluster_stillGetsMessages() throws Exception {
-        TcpMember.meet(one, two);
-        one.await(() -> one.sight().reaches(2) && two.sight().reaches(1));
+        TcpMember.introduceAll(one, two);
+        one.await(() -> one.reachability().isReachable(2) && two.reachability().isReachable(1));
         Cluster.get(one.system).manager().tell(new Down(two.system.address()));
         one.await(() -> state(one, 2).equals("Absent"));
         one.awaitChannelsTo(two);
@@ -74,13 +74,13 @@ class ReachabilityMonitorTest {
     }
 
     private static void awaitAllReachable(TcpMember member) {
-        member.await(() -> member.sight().joined()
-                && member.sight().peers().size() == 2
-                && member.sight().peers().stream().allMatch(Reachability.Peer::reachable));
+        member.await(() -> member.reachability().joined()
+                && member.reachability().peers().size() == 2
+                && member.reachability().peers().stream().allMatch(Reachability.Peer::reachable));
     }
 
     private static String state(TcpMember member, long peer) {
-        return member.sight().peers().stream()
+        return member.reachability().peers().stream()
                 .filter(seen -> seen.memberId() == peer)
                 .findFirst()
                 .orElseThrow()

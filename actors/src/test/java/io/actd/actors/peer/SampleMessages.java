@@ -1,9 +1,9 @@
 package io.actd.actors.peer;
 
 import com.google.protobuf.ByteString;
-import io.actd.actors.peer.PeerMessage.LeaderAnswer;
-import io.actd.actors.peer.PeerMessage.LeaderQuestion;
-import io.actd.actors.peer.PeerMessage.LeaderQuestionKind;
+import io.actd.actors.peer.PeerMessage.LeaderRequest;
+import io.actd.actors.peer.PeerMessage.LeaderRequestKind;
+import io.actd.actors.peer.PeerMessage.LeaderResponse;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.ServerVersion;
 import io.actd.raft.Entry;
@@ -22,16 +22,16 @@ import java.util.stream.Stream;
 /** One message of each kind and shape, from member 1 to member 2. */
 final class SampleMessages {
     static final long CLUSTER = 0xc1;
-    private static final SnapshotMetadata MARK =
+    private static final SnapshotMetadata METADATA =
             new SnapshotMetadata(70, 6, Membership.of(Set.of(1L, -2L, 3L), Set.of(4L)));
 
     private SampleMessages() {}
 
     static Stream<PeerMessage> all() {
-        return Stream.concat(rules().map(PeerMessage.Raft::new), others());
+        return Stream.concat(raftMessages().map(PeerMessage.Raft::new), others());
     }
 
-    private static Stream<Message> rules() {
+    private static Stream<Message> raftMessages() {
         return Stream.of(
                 new Message.RequestVote(1, 2, 7, new EntryId(6, 80), true, false),
                 new Message.RequestVote(1, 2, 7, new EntryId(0, 0), false, true),
@@ -43,7 +43,7 @@ final class SampleMessages {
                 new Message.AppendEntriesResponse(1, 2, 7, 80, true, new EntryId(5, 77)),
                 new Message.Heartbeat(1, 2, 7, 80, 12),
                 new Message.HeartbeatResponse(1, 2, 7, 12),
-                new Message.InstallSnapshot(1, 2, 7, MARK),
+                new Message.InstallSnapshot(1, 2, 7, METADATA),
                 new Message.TimeoutNow(1, 2, 7),
                 new Message.ForwardedProposal(
                         1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a"), Payload.EMPTY, payload("put b"))),
@@ -54,26 +54,26 @@ final class SampleMessages {
 
     private static Stream<PeerMessage> others() {
         return Stream.of(
-                new PeerMessage.SnapshotChunk(1, 2, 55, MARK, 3, true, ByteString.copyFromUtf8("slice")),
+                new PeerMessage.SnapshotChunk(1, 2, 55, METADATA, 3, true, ByteString.copyFromUtf8("slice")),
                 new PeerMessage.SnapshotChunk(1, 2, 55, SnapshotMetadata.NONE, 0, false, ByteString.EMPTY),
                 new PeerMessage.SnapshotAck(1, 2, 55, 4, true, ""),
                 new PeerMessage.SnapshotAck(1, 2, 55, 2, false, "no space left, größer"),
                 new PeerMessage.Leaving(1, 2),
-                new PeerMessage.Refused(1, 2, 7, List.of(5L, -6L)),
-                new PeerMessage.HashWanted(1, 2, 100, -1, true),
-                new PeerMessage.StoreHash(1, 2, 100, 90, true, -7),
-                new PeerMessage.StoreDiffers(1, 2, 100),
-                new PeerMessage.StoreWanted(1, 2),
-                new PeerMessage.Repeated(
+                new PeerMessage.ProposalsRejected(1, 2, 7, List.of(5L, -6L)),
+                new PeerMessage.HashRequest(1, 2, 100, -1, true),
+                new PeerMessage.HashResponse(1, 2, 100, 90, true, -7),
+                new PeerMessage.HashMismatch(1, 2, 100),
+                new PeerMessage.SnapshotRequest(1, 2),
+                new PeerMessage.RepeatedProposal(
                         new Message.ForwardedProposal(1, 2, 7, Entry.Type.NORMAL, List.of(payload("put a")))),
                 new PeerMessage.Alive(1, 2, null, List.of()),
                 new PeerMessage.Alive(
                         1, 2, new ServerVersion(3, 6), List.of("http://10.0.0.1:2380", "http://[::1]:2380")),
-                new LeaderQuestion(1, 2, 8, LeaderQuestionKind.KEEP_ALIVE, ByteString.copyFromUtf8("q")),
-                new LeaderQuestion(1, 2, 8, LeaderQuestionKind.TIME_TO_LIVE, ByteString.EMPTY),
-                new LeaderQuestion(1, 2, 8, LeaderQuestionKind.PROMOTE, ByteString.copyFromUtf8("q")),
-                new LeaderAnswer(1, 2, 8, ByteString.copyFromUtf8("a"), null),
-                new LeaderAnswer(1, 2, 8, ByteString.EMPTY, EtcdError.LEASE_NOT_FOUND));
+                new LeaderRequest(1, 2, 8, LeaderRequestKind.KEEP_ALIVE, ByteString.copyFromUtf8("q")),
+                new LeaderRequest(1, 2, 8, LeaderRequestKind.TIME_TO_LIVE, ByteString.EMPTY),
+                new LeaderRequest(1, 2, 8, LeaderRequestKind.PROMOTE, ByteString.copyFromUtf8("q")),
+                new LeaderResponse(1, 2, 8, ByteString.copyFromUtf8("a"), null),
+                new LeaderResponse(1, 2, 8, ByteString.EMPTY, EtcdError.LEASE_NOT_FOUND));
     }
 
     /** An append of term 7. Its first entry is one after {@code previous}, its last is a conf change. */

@@ -58,10 +58,10 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     final BlockingQueue<PeerMessage> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<PeerMessage> unsent = new LinkedBlockingQueue<>();
     final BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
-    final BlockingQueue<List<String>> otherHistories = new LinkedBlockingQueue<>();
+    final BlockingQueue<List<String>> otherIncarnations = new LinkedBlockingQueue<>();
     final Map<Long, AtomicLong> sendFailures = new ConcurrentHashMap<>();
     final Map<Long, AtomicLong> receiveFailures = new ConcurrentHashMap<>();
-    final TcpNetwork network = new TcpNetwork(this, environment, new NoTls(), otherHistories::add);
+    final TcpNetwork network = new TcpNetwork(this, environment, new NoTls(), otherIncarnations::add);
     final ActorSystem<Void> system;
     final PeerTransport transport;
     final String url;
@@ -85,7 +85,7 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
                 FAST.withFallback(peers).withFallback(ConfigFactory.load()));
         transport = opened.join();
         try {
-            network.listen(List.of(url), system, question -> new CompletableFuture<>());
+            network.listen(List.of(url), system, request -> new CompletableFuture<>());
         } catch (IOException e) {
             close();
             throw new UncheckedIOException(e);
@@ -111,12 +111,12 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     /** Tells each member the addresses of all. */
-    static void meet(TcpMember... members) {
+    static void introduceAll(TcpMember... members) {
         var addresses = Stream.of(members).map(TcpMember::address).toList();
         for (var member : members) member.transport.members(addresses);
     }
 
-    void knows(long memberId, String... urls) {
+    void setPeer(long memberId, String... urls) {
         transport.members(List.of(address(), new PeerAddress(memberId, List.of(urls))));
     }
 
@@ -124,8 +124,8 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
         return new PeerAddress(self.memberId(), List.of(url));
     }
 
-    Reachability sight() {
-        return network.sight();
+    Reachability reachability() {
+        return network.reachability();
     }
 
     /** Waits until both channels carry messages to the other member, and empties that member's inbox. */
@@ -164,17 +164,17 @@ final class TcpMember implements AutoCloseable, PeerListener, PeerMetrics {
     }
 
     @Override
-    public void received(PeerMessage message) {
+    public void onMessage(PeerMessage message) {
         inbox.add(message);
     }
 
     @Override
-    public void unsent(PeerMessage message) {
+    public void onUnsent(PeerMessage message) {
         unsent.add(message);
     }
 
     @Override
-    public void lost(long peer) {
+    public void onUnreachable(long peer) {
         lost.add(peer);
     }
 

@@ -50,15 +50,15 @@ class TcpNetworkTest {
     /** Member 1 dials member 2 through a proxy, and member 2 cannot dial. */
     private TcpProxy connectThroughProxy() throws Exception {
         var proxy = closedLater(new TcpProxy(two.url));
-        two.knows(1, freeUrl());
-        one.knows(2, proxy.url());
+        two.setPeer(1, freeUrl());
+        one.setPeer(2, proxy.url());
         assertBothDirections(one, two);
         return proxy;
     }
 
     @Test
-    void everyMessage_arrivesUnchangedAndInOrder_alsoTheLastBeforeAStop() throws Exception {
-        TcpMember.meet(one, two);
+    void messagesBeforeStop_arriveUnchangedAndInOrder() throws Exception {
+        TcpMember.introduceAll(one, two);
         one.awaitChannelsTo(two);
         var sent = new ArrayList<>(List.of(SampleMessages.hugeAppend(4 << 20)));
         SampleMessages.all()
@@ -74,7 +74,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void onlyOneSideCanDial_messagesFlowBothWays_andAgainAfterALoss() throws Exception {
+    void onlyOneSideCanDial_messagesFlowBothWays() throws Exception {
         var proxy = connectThroughProxy();
         one.lost.clear();
         proxy.cut();
@@ -84,29 +84,29 @@ class TcpNetworkTest {
 
     @Test
     void firstOfTwoUrlsFails_theOtherIsUsed() throws Exception {
-        two.knows(1, "not a URL");
-        one.knows(2, freeUrl(), "::", two.url);
+        two.setPeer(1, "not a URL");
+        one.setPeer(2, freeUrl(), "::", two.url);
         assertBothDirections(one, two);
     }
 
     @Test
     void ipv6AndUnixUrls_work(@TempDir Path dir) throws Exception {
         var unix = start(3, "unix://" + dir.resolve("peer:1"));
-        unix.knows(1, freeUrl());
-        one.knows(3, unix.url);
+        unix.setPeer(1, freeUrl());
+        one.setPeer(3, unix.url);
         assertBothDirections(one, unix);
 
         assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "no IPv6");
         int port = Ports.free();
         var ipv6 = start(4, "http://[::1]:" + port);
-        ipv6.knows(2, freeUrl());
-        two.knows(4, "http://[0:0::01]:" + port);
+        ipv6.setPeer(2, freeUrl());
+        two.setPeer(4, "http://[0:0::01]:" + port);
         assertBothDirections(two, ipv6);
     }
 
     @Test
-    void peerIsDown_messagesAreReportedAsUnsent_andArriveOnceItIsBack() throws Exception {
-        TcpMember.meet(one, two);
+    void peerIsDown_messagesAreReportedUnsentUntilItReturns() throws Exception {
+        TcpMember.introduceAll(one, two);
         one.awaitChannelsTo(two);
         two.close();
         one.await(() -> {
@@ -115,7 +115,7 @@ class TcpNetworkTest {
         });
         assertTrue(count(one.sendFailures, 2) > 0);
         two = closedLater(two.restart());
-        TcpMember.meet(one, two);
+        TcpMember.introduceAll(one, two);
         assertBothDirections(one, two);
     }
 
@@ -124,16 +124,16 @@ class TcpNetworkTest {
     void peerReturnsAtANewAddress_itsConnectionsReplaceTheSilentOnes() throws Exception {
         connectThroughProxy().mute();
         var moved = start(2, freeUrl());
-        moved.knows(1, one.url);
+        moved.setPeer(1, one.url);
         assertBothDirections(moved, one);
     }
 
     @Test
-    void secondProcessWithTheSameId_isNotHeard_andCanFindTheFirst() throws Exception {
-        TcpMember.meet(one, two);
+    void secondProcessWithSameId_isRejectedAndFindsTheFirst() throws Exception {
+        TcpMember.introduceAll(one, two);
         assertBothDirections(one, two);
         var copy = start(2, freeUrl());
-        copy.knows(1, one.url);
+        copy.setPeer(1, one.url);
         copy.transport.send(heartbeat(2, 1, 1));
         copy.await(() -> !copy.unsent.isEmpty());
         assertTrue(one.inbox.isEmpty());
@@ -146,11 +146,11 @@ class TcpNetworkTest {
     @Test
     void processAtTheMembersUrl_replacesOneThatDialedIn() throws Exception {
         var url = freeUrl();
-        one.knows(2, url);
-        two.knows(1, one.url);
+        one.setPeer(2, url);
+        two.setPeer(1, one.url);
         assertBothDirections(two, one);
         var original = start(2, url);
-        original.knows(1, one.url);
+        original.setPeer(1, one.url);
         assertBothDirections(one, original);
         two.await(() -> {
             two.transport.send(heartbeat(2, 1, 1));
@@ -159,7 +159,7 @@ class TcpNetworkTest {
     }
 
     @Test
-    void peerDoesNotRead_memoryIsBounded_andAcceptedMessagesArriveInOrder() throws Exception {
+    void peerDoesNotRead_memoryIsBoundedAndOrderKept() throws Exception {
         var proxy = connectThroughProxy();
         one.unsent.clear();
         proxy.mute();
@@ -187,24 +187,24 @@ class TcpNetworkTest {
     }
 
     @Test
-    void otherHistoryOrOtherReceiver_isRejectedAndCounted() { // faults M4
+    void wrongIncarnationOrReceiver_isRejectedAndCounted() { // faults M4
         var foreign = closedLater(new TcpMember(0xbad, 2, freeUrl(), false));
-        one.knows(2, freeUrl());
-        foreign.knows(1, one.url);
+        one.setPeer(2, freeUrl());
+        foreign.setPeer(1, one.url);
         foreign.transport.send(heartbeat(2, 1, 1));
         one.await(() -> !foreign.unsent.isEmpty() && count(one.receiveFailures, 2) > 0);
-        assertEquals(List.of(foreign.url), one.otherHistories.peek());
+        assertEquals(List.of(foreign.url), one.otherIncarnations.peek());
 
         // After a lost disk, the new member finds the old one in the log with its own URL.
-        two.knows(3, two.url);
+        two.setPeer(3, two.url);
         two.transport.send(heartbeat(2, 3, 1));
         two.await(() -> !two.unsent.isEmpty());
         assertTrue(one.inbox.isEmpty() && two.inbox.isEmpty());
     }
 
     @Test
-    void unknownMember_isHeard_butIsSentNothingUntilIntroduced() throws Exception {
-        two.knows(1, one.url);
+    void unknownMember_getsNothingUntilIntroduced() throws Exception {
+        two.setPeer(1, one.url);
         two.awaitChannelsTo(one);
         one.transport.send(heartbeat(1, 2, 1));
         assertEquals(1, count(one.sendFailures, 2));
@@ -218,7 +218,7 @@ class TcpNetworkTest {
 
     @Test
     void messageBeyondTheLimit_isCountedAndNotSent() throws Exception {
-        TcpMember.meet(one, two);
+        TcpMember.introduceAll(one, two);
         one.awaitChannelsTo(two);
         long before = count(one.sendFailures, 2);
         one.transport.send(SampleMessages.appendOf(257, 1 << 20));

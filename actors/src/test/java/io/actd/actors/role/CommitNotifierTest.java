@@ -47,7 +47,7 @@ class CommitNotifierTest {
     }
 
     private void pass(Duration time) {
-        clock.pass(time);
+        clock.advance(time);
         clock.runDue();
     }
 

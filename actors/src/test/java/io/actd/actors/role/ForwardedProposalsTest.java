@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.actd.actors.api.RaftStatus;
 import io.actd.actors.applier.PendingResponses;
-import io.actd.actors.peer.PeerMessage.Repeated;
+import io.actd.actors.peer.PeerMessage.RepeatedProposal;
 import io.actd.persistence.environment.MemoryBudgets;
 import io.actd.persistence.state.Command;
 import io.actd.protocol.EtcdError;
@@ -26,7 +26,7 @@ class ForwardedProposalsTest {
     private static final RaftStatus FOLLOWING = new RaftStatus(RoleName.FOLLOWER, 1, 5, 0);
 
     private final PendingResponses pending = new PendingResponses(100, MemoryBudgets.ofHeap(1 << 30));
-    private final List<Repeated> repeated = new ArrayList<>();
+    private final List<RepeatedProposal> repeated = new ArrayList<>();
     private final ForwardedProposals forwarded = new ForwardedProposals(2, pending, repeated::add);
 
     private ForwardedProposal send(long atMillis, long... requestIds) {
@@ -52,7 +52,7 @@ class ForwardedProposalsTest {
     private List<ForwardedProposal> resentAt(long millis) {
         repeated.clear();
         forwarded.tick(FOLLOWING, millis * MILLI);
-        return repeated.stream().map(Repeated::proposal).toList();
+        return repeated.stream().map(RepeatedProposal::proposal).toList();
     }
 
     @Test

@@ -40,7 +40,7 @@ final class EventLog {
      * The events that a watch must get of the first revision from {@code from} to {@code to} that has any; null if none
      * has.
      */
-    Map.@Nullable Entry<Long, List<Event>> nextOwed(WatchSpec watch, long from, long to) {
+    Map.@Nullable Entry<Long, List<Event>> nextExpected(WatchSpec watch, long from, long to) {
         if (from > to) return null;
         for (var entry : revisions.subMap(from, true, to, true).entrySet()) {
             var events = entry.getValue().stream()

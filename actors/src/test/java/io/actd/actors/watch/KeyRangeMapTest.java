@@ -20,7 +20,7 @@ class KeyRangeMapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void randomChanges_findsWhatAListOfRangesFinds(long seed) {
+    void randomChanges_matchAListOfRanges(long seed) {
         var random = new SplittableRandom(seed);
         var map = new KeyRangeMap<Integer>();
         var model = new HashMap<KeyRange, Integer>();
@@ -34,10 +34,10 @@ class KeyRangeMapTest {
                 assertEquals(model.computeIfAbsent(range, r -> value), map.computeIfAbsent(range, () -> value));
             }
             var key = key(random);
-            var found = new HashSet<Integer>();
-            map.forEachContaining(key, value -> assertTrue(found.add(value), "visited twice"));
-            assertEquals(containing(model, key), found, "seed " + seed + " step " + step);
-            assertEquals(!found.isEmpty(), map.covers(key));
+            var match = new HashSet<Integer>();
+            map.forEachContaining(key, value -> assertTrue(match.add(value), "visited twice"));
+            assertEquals(containing(model, key), match, "seed " + seed + " step " + step);
+            assertEquals(!match.isEmpty(), map.covers(key));
             assertEquals(model.size(), map.size());
         }
         model.keySet().forEach(map::remove);
@@ -75,7 +75,7 @@ class KeyRangeMapTest {
     }
 
     @Test
-    void tenThousandNestedRanges_eachKeyCostsItsHitsOnly() {
+    void tenThousandAdjacentRanges_eachKeyHitsOne() {
         var map = new KeyRangeMap<Integer>();
         for (int i = 0; i < 10_000; i++) {
             int value = i;

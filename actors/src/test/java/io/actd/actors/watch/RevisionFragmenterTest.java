@@ -25,14 +25,14 @@ class RevisionFragmenterTest {
     private static final KeyRange ALL = KeyRange.of(bytes("k"), bytes("l"));
 
     private final WatchSettings settings = WatchFixture.settings(10 << 20, FRAGMENT_BYTES, MAX_RESPONSE_BYTES);
-    private final WatchFixture environment = new WatchFixture(settings, Runnable::run);
-    private final WatchClient client = environment.open();
+    private final WatchFixture fixture = new WatchFixture(settings, Runnable::run);
+    private final WatchClient client = fixture.open();
 
     @AfterEach
     void close() {
         client.close();
-        environment.await(() -> settings.waiting().usedBytes() == 0);
-        environment.close();
+        fixture.await(() -> settings.budget().usedBytes() == 0);
+        fixture.close();
     }
 
     private static ByteString key(int i) {
@@ -41,11 +41,11 @@ class RevisionFragmenterTest {
 
     private void fill(int keys, int valueBytes) {
         var value = ByteString.copyFrom(new byte[valueBytes]);
-        environment.writeOmitted(txn -> IntStream.range(0, keys).forEach(i -> txn.put(key(i), value, 0)));
+        fixture.writeOmitted(txn -> IntStream.range(0, keys).forEach(i -> txn.put(key(i), value, 0)));
     }
 
     private long deleteAll() {
-        return environment.writeOmitted(txn -> txn.delete(ALL));
+        return fixture.writeOmitted(txn -> txn.delete(ALL));
     }
 
     private static void assertDeletions(int keys, int previousBytes, List<Event> events) {
@@ -58,7 +58,7 @@ class RevisionFragmenterTest {
     }
 
     @Test
-    void manyDeletions_comeInOneResponse_andOnlyToWatchesOfTheirKeys() {
+    void manyDeletions_reachMatchingWatchesInOneResponse() {
         fill(10_000, 1);
         client.created(watch("k", "l"));
         client.created(watch("k05000"));
@@ -75,15 +75,15 @@ class RevisionFragmenterTest {
         assertEquals(List.of("DELETE k05000@3"), WatchClient.texts(responses[1]));
         assertEquals(List.of("DELETE k09998@3", "DELETE k09999@3"), WatchClient.texts(responses[2]));
         assertEquals(3, client.stored.get());
-        environment.awaitCensus(5, 0, 1);
+        fixture.awaitCounts(5, 0, 1);
         client.expectNothing();
     }
 
     @Test
-    void fewDeletionsOfLargeValues_areNotBuffered_liveOrFromHistory() {
+    void deletionsOfLargeValues_areStreamedFromTheStore() {
         fill(20, 100_000);
         client.created(watch("k", "l").setPrevKv(true));
-        environment.write(txn -> txn.delete(ALL));
+        fixture.write(txn -> txn.delete(ALL));
         assertDeletions(20, 100_000, client.next().getEventsList());
         client.created(watch("k", "l").setPrevKv(true).setStartRevision(3));
         assertDeletions(20, 100_000, client.next().getEventsList());
@@ -91,14 +91,14 @@ class RevisionFragmenterTest {
     }
 
     @Test
-    void fragments_comeInARow_beforeLaterEvents() {
+    void fragments_areContiguousAndPrecedeLaterEvents() {
         fill(500, 10_000);
         client.created(watch("k", "l").setPrevKv(true).setFragment(true));
         client.created(watch("x"));
         client.stopReading();
         deleteAll();
-        environment.await(() -> client.stored.get() == 1);
-        environment.put("x", "v");
+        fixture.await(() -> client.stored.get() == 1);
+        fixture.put("x", "v");
         client.startReading();
         var events = new ArrayList<Event>();
         WatchResponse fragment;
@@ -116,8 +116,8 @@ class RevisionFragmenterTest {
     void watchFromTheCompactedRevision_getsItsDeletions() {
         fill(10_000, 1);
         long revision = deleteAll();
-        environment.compact(revision);
-        environment.removeCompacted();
+        fixture.compact(revision);
+        fixture.removeCompacted();
         client.created(watch("k", "l").setStartRevision(revision));
         assertDeletions(10_000, 0, client.next().getEventsList());
     }
@@ -128,9 +128,9 @@ class RevisionFragmenterTest {
         client.created(watch("k", "l").setPrevKv(true).setFragment(true));
         client.stopReading();
         deleteAll();
-        environment.await(() -> client.stored.get() == 1);
-        environment.compact(environment.put("x", "v"));
-        environment.removeCompacted();
+        fixture.await(() -> client.stored.get() == 1);
+        fixture.compact(fixture.put("x", "v"));
+        fixture.removeCompacted();
         client.startReading();
         var events = new ArrayList<Event>();
         while (events.size() < 100) events.addAll(client.next().getEventsList());
@@ -144,8 +144,8 @@ class RevisionFragmenterTest {
         client.created(watch("k", "l").setPrevKv(true));
         client.stopReading();
         deleteAll();
-        environment.await(() -> client.stored.get() == 1);
-        environment.compact(environment.put("x", "v"));
+        fixture.await(() -> client.stored.get() == 1);
+        fixture.compact(fixture.put("x", "v"));
         client.startReading();
         assertDeletions(100, 10_000, client.next().getEventsList());
         assertEquals(4, client.next().getCompactRevision());
@@ -162,7 +162,7 @@ class RevisionFragmenterTest {
         assertFalse(canceled.getCreated());
         assertEquals(0, canceled.getWatchId());
         assertEquals(EtcdError.WATCH_RESPONSE_TOO_LARGE.text(), canceled.getCancelReason());
-        environment.put("x", "v");
+        fixture.put("x", "v");
         client.expect(1, "PUT x@4");
     }
 
@@ -170,15 +170,15 @@ class RevisionFragmenterTest {
     void manyStalledWatchersOfOneLargeValue_holdNoMoreThanTheLimit() {
         var stalled = new ArrayList<WatchClient>();
         for (int i = 0; i < 50; i++) {
-            stalled.add(environment.open());
+            stalled.add(fixture.open());
             stalled.getLast().created(watch("k"));
             stalled.getLast().stopReading();
         }
         client.created(watch("k"));
-        environment.put("k", "v".repeat(200_000));
+        fixture.put("k", "v".repeat(200_000));
         client.expect(0, "PUT k@2");
-        environment.await(() -> stalled.stream().allMatch(each -> each.stored.get() == 1));
-        assertFalse(settings.waiting().isFull());
+        fixture.await(() -> stalled.stream().allMatch(each -> each.stored.get() == 1));
+        assertFalse(settings.budget().isFull());
         stalled.forEach(WatchClient::close);
     }
 
@@ -186,14 +186,14 @@ class RevisionFragmenterTest {
     void revisionThatIsTooExpensiveToRoute_isReadFromHistory() {
         var disk = new ManualExecutor();
         try (var slowDisk = new WatchFixture(settings, disk)) {
-            var crowd = slowDisk.open();
-            for (int i = 0; i < 1000; i++) crowd.create(watch("k", "l" + i).addFilters(FilterType.NOPUT));
-            slowDisk.awaitCensus(1000, 0, 1);
-            slowDisk.await(() -> crowd.accepted.get() == 1000);
+            var busy = slowDisk.open();
+            for (int i = 0; i < 1000; i++) busy.create(watch("k", "l" + i).addFilters(FilterType.NOPUT));
+            slowDisk.awaitCounts(1000, 0, 1);
+            slowDisk.await(() -> busy.accepted.get() == 1000);
             slowDisk.write(txn -> IntStream.range(0, 600).forEach(i -> txn.put(key(i), ByteString.EMPTY, 0)));
-            slowDisk.awaitCensus(1000, 1000, 1);
+            slowDisk.awaitCounts(1000, 1000, 1);
             disk.release();
-            slowDisk.awaitCensus(1000, 0, 1);
+            slowDisk.awaitCounts(1000, 0, 1);
         }
     }
 }

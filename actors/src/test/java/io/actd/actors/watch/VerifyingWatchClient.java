@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A client that compares each answer with the record of all writes. There is one method for each guarantee. */
 final class VerifyingWatchClient {
     final WatchClient client;
-    private final EventLog record;
+    private final EventLog writes;
     private final Deque<WatchCreateRequest> asked = new ArrayDeque<>();
     private final Map<Long, Expected> watches = new LinkedHashMap<>();
     private final Set<Long> canceling = new HashSet<>();
@@ -43,9 +43,9 @@ final class VerifyingWatchClient {
         }
     }
 
-    VerifyingWatchClient(WatchClient client, EventLog record) {
+    VerifyingWatchClient(WatchClient client, EventLog writes) {
         this.client = client;
-        this.record = record;
+        this.writes = writes;
     }
 
     void create(WatchCreateRequest.Builder create) {
@@ -72,7 +72,7 @@ final class VerifyingWatchClient {
     boolean isCompleteTo(long revision) {
         return asked.isEmpty()
                 && canceling.isEmpty()
-                && watches.values().stream().noneMatch(w -> record.nextOwed(w.spec, w.next, revision) != null);
+                && watches.values().stream().noneMatch(w -> writes.nextExpected(w.spec, w.next, revision) != null);
     }
 
     long lastManualProgress() {
@@ -83,69 +83,69 @@ final class VerifyingWatchClient {
      * True if a request for progress must be answered: there are watches, and none waits for a future revision
      * (spec W-23).
      */
-    boolean mayBeToldProgress(long revision) {
+    boolean expectsProgress(long revision) {
         return !watches.isEmpty() && watches.values().stream().allMatch(w -> w.spec.startRevision() <= revision);
     }
 
     /** Checks everything that has arrived. After a failure every further check fails, too. */
     void check() {
         try {
-            for (var answer = client.inbox.poll(); answer != null; answer = client.inbox.poll()) accept(answer);
+            for (var response = client.inbox.poll(); response != null; response = client.inbox.poll()) accept(response);
         } catch (AssertionError e) {
             broken = broken == null ? e : broken;
         }
         if (broken != null) throw new AssertionError(broken);
     }
 
-    private void accept(WatchResponse answer) {
-        if (answer.getCreated()) onCreated(answer);
-        else if (answer.getCanceled()) onCanceled(answer);
-        else if (answer.getEventsCount() > 0) onEvents(answer);
-        else onProgress(answer);
+    private void accept(WatchResponse response) {
+        if (response.getCreated()) onCreated(response);
+        else if (response.getCanceled()) onCanceled(response);
+        else if (response.getEventsCount() > 0) onEvents(response);
+        else onProgress(response);
     }
 
-    private void onCreated(WatchResponse answer) { // spec W-2, W-6, W-7
+    private void onCreated(WatchResponse response) { // spec W-2, W-6, W-7
         var create = asked.remove();
         if (create.getStartRevision() < 0) {
-            assertEquals(-1, answer.getWatchId());
+            assertEquals(-1, response.getWatchId());
             return;
         }
-        long registered = answer.getHeader().getRevision();
+        long registered = response.getHeader().getRevision();
         long start = create.getStartRevision() == 0 ? registered + 1 : create.getStartRevision();
-        var before = watches.put(answer.getWatchId(), new Expected(create, answer.getWatchId(), start));
+        var before = watches.put(response.getWatchId(), new Expected(create, response.getWatchId(), start));
         assertNull(before, "an id twice");
     }
 
-    private void onCanceled(WatchResponse answer) { // spec W-25, W-27
-        long id = answer.getWatchId();
+    private void onCanceled(WatchResponse response) { // spec W-25, W-27
+        long id = response.getWatchId();
         var watch = watches.remove(id);
-        assertNotNull(watch, () -> "cancelled but unknown: " + answer);
+        assertNotNull(watch, () -> "cancelled but unknown: " + response);
         boolean asked = canceling.remove(id);
-        if (answer.getCompactRevision() == 0) {
+        if (response.getCompactRevision() == 0) {
             assertTrue(asked, "cancelled by nobody");
             return;
         }
-        assertTrue(watch.next < answer.getCompactRevision(), "cancelled although it needs nothing compacted");
-        assertTrue(answer.getCompactRevision() <= record.compactedRevision());
-        assertEquals(0, answer.getHeader().getRevision());
+        assertTrue(watch.next < response.getCompactRevision(), "cancelled although it needs nothing compacted");
+        assertTrue(response.getCompactRevision() <= writes.compactedRevision());
+        assertEquals(0, response.getHeader().getRevision());
     }
 
-    private void onEvents(WatchResponse answer) {
-        fragments.add(answer);
-        if (answer.getFragment()) return;
+    private void onEvents(WatchResponse response) {
+        fragments.add(response);
+        if (response.getFragment()) return;
         List<Event> events = new ArrayList<>();
-        for (var piece : fragments) {
-            assertEquals(answer.getWatchId(), piece.getWatchId(), "another watch between fragments");
-            assertEquals(answer.getHeader(), piece.getHeader());
-            events.addAll(piece.getEventsList());
+        for (var fragment : fragments) {
+            assertEquals(response.getWatchId(), fragment.getWatchId(), "another watch between fragments");
+            assertEquals(response.getHeader(), fragment.getHeader());
+            events.addAll(fragment.getEventsList());
         }
         fragments.clear();
-        var watch = watches.get(answer.getWatchId());
-        assertNotNull(watch, () -> "events of no watch: " + answer);
-        record.countChecked(events.size());
+        var watch = watches.get(response.getWatchId());
+        assertNotNull(watch, () -> "events of no watch: " + response);
+        writes.countChecked(events.size());
         while (!events.isEmpty()) events = checkRevision(watch, events);
-        assertTrue(answer.getHeader().getRevision() >= watch.next - 1, "header below the events"); // spec W-16
-        assertTrue(answer.getHeader().getRevision() <= record.lastRevision());
+        assertTrue(response.getHeader().getRevision() >= watch.next - 1, "header below the events"); // spec W-16
+        assertTrue(response.getHeader().getRevision() <= writes.lastRevision());
     }
 
     /**
@@ -153,35 +153,36 @@ final class VerifyingWatchClient {
      * they are ordered, unique, atomic and free of gaps.
      */
     private List<Event> checkRevision(Expected watch, List<Event> events) {
-        var owed = record.nextOwed(watch.spec, watch.next, record.lastRevision());
-        assertNotNull(owed, () -> "more than was written: " + events);
-        int count = owed.getValue().size();
-        assertTrue(count <= events.size(), () -> "a torn revision: " + events + " of " + owed);
+        var expected = writes.nextExpected(watch.spec, watch.next, writes.lastRevision());
+        assertNotNull(expected, () -> "more than was written: " + events);
+        int count = expected.getValue().size();
+        assertTrue(count <= events.size(), () -> "a torn revision: " + events + " of " + expected);
         for (int i = 0; i < count; i++) {
             var event = events.get(i);
-            assertEquals(owed.getValue().get(i), event.toBuilder().clearPrevKv().build());
+            assertEquals(
+                    expected.getValue().get(i), event.toBuilder().clearPrevKv().build());
             checkPrevious(watch, event);
         }
-        watch.next = owed.getKey() + 1;
+        watch.next = expected.getKey() + 1;
         return events.subList(count, events.size());
     }
 
     private void checkPrevious(Expected watch, Event event) { // spec W-12
-        var previous = watch.spec.prevKv() ? record.previous(event) : null;
-        boolean compacted = event.getKv().getModRevision() - 1 < record.compactedRevision();
+        var previous = watch.spec.prevKv() ? writes.previous(event) : null;
+        boolean compacted = event.getKv().getModRevision() - 1 < writes.compactedRevision();
         if (event.hasPrevKv()) assertEquals(previous, event.getPrevKv());
         else assertTrue(previous == null || compacted, () -> "no previous pair: " + event);
     }
 
-    private void onProgress(WatchResponse answer) { // spec W-20 to W-23
-        long revision = answer.getHeader().getRevision();
-        if (answer.getWatchId() == WatchSpec.NO_ID) {
-            assertTrue(mayBeToldProgress(revision));
+    private void onProgress(WatchResponse response) { // spec W-20 to W-23
+        long revision = response.getHeader().getRevision();
+        if (response.getWatchId() == WatchSpec.NO_ID) {
+            assertTrue(expectsProgress(revision));
             watches.values().forEach(watch -> checkProgress(watch, revision));
             lastManualProgress = revision;
         } else {
-            var watch = watches.get(answer.getWatchId());
-            assertNotNull(watch, () -> "progress of no watch: " + answer);
+            var watch = watches.get(response.getWatchId());
+            assertNotNull(watch, () -> "progress of no watch: " + response);
             assertTrue(watch.spec.progressNotify());
             assertTrue(watch.spec.startRevision() <= revision, "progress of the future");
             checkProgress(watch, revision);
@@ -189,6 +190,6 @@ final class VerifyingWatchClient {
     }
 
     private void checkProgress(Expected watch, long revision) {
-        assertNull(record.nextOwed(watch.spec, watch.next, revision), "progress ahead of events");
+        assertNull(writes.nextExpected(watch.spec, watch.next, revision), "progress ahead of events");
     }
 }

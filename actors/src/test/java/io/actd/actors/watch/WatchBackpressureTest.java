@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 /** Spec W-32 and faults W4, W11, W12: slow readers, many watches, many watches created and cancelled. */
 class WatchBackpressureTest {
     private final ManualExecutor disk = new ManualExecutor();
-    private final WatchFixture environment = new WatchFixture(WatchFixture.SETTINGS, disk);
+    private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, disk);
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     private static void assertExactly(long from, long to, List<Event> events) {
@@ -30,46 +30,46 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void slowReader_fallsBehind_thenGetsEverything() { // spec W-32
-        var slow = environment.open();
-        var quick = environment.open();
+    void slowReader_fallsBehindThenCatchesUp() { // spec W-32
+        var slow = fixture.open();
+        var quick = fixture.open();
         slow.created(watch("k", "l"));
         quick.created(watch("k", "l"));
         slow.stopReading();
         for (long revision = 1; revision < 1001; revision += 50) {
-            environment.puts(50);
+            fixture.puts(50);
             assertExactly(revision + 1, revision + 50, quick.eventsUpTo(revision + 50));
         }
-        environment.awaitCensus(2, 1, 2);
+        fixture.awaitCounts(2, 1, 2);
         disk.release();
         slow.startReading();
         assertExactly(2, 1001, slow.eventsUpTo(1001));
-        environment.awaitCensus(2, 0, 2);
-        environment.puts(1);
+        fixture.awaitCounts(2, 0, 2);
+        fixture.puts(1);
         assertEquals(1002, slow.next().getHeader().getRevision()); // live again
     }
 
     @Test
     void revisionWithOmittedEvents_isReadFromHistory() {
         disk.release();
-        var client = environment.open();
+        var client = fixture.open();
         client.created(watch("k", "l"));
-        environment.holdBack();
-        environment.puts(1);
-        environment.writeOmitted(txn -> txn.put(WatchFixture.bytes("k"), WatchFixture.bytes("v"), 0));
-        environment.puts(1);
-        environment.publish();
+        fixture.holdBack();
+        fixture.puts(1);
+        fixture.writeOmitted(txn -> txn.put(WatchFixture.bytes("k"), WatchFixture.bytes("v"), 0));
+        fixture.puts(1);
+        fixture.publish();
         assertExactly(2, 4, client.eventsUpTo(4));
         client.expectNothing();
     }
 
     @Test
-    void whatASlowReaderHolds_isBounded() { // spec W-32, faults W12
-        var slow = environment.open();
+    void slowReader_hasBoundedQueue() { // spec W-32, faults W12
+        var slow = fixture.open();
         slow.created(watch("k", "l"));
         slow.stopReading();
-        environment.puts(1000);
-        environment.awaitCensus(1, 1, 1);
+        fixture.puts(1000);
+        fixture.awaitCounts(1, 1, 1);
         slow.readOnce();
         int first = slow.inbox.size();
         slow.readOnce();
@@ -79,7 +79,7 @@ class WatchBackpressureTest {
     }
 
     @Test
-    void whatAllSlowReadersHold_isBounded() {
+    void manySlowReaders_shareBoundedMemory() {
         var tight = WatchFixture.settings(20 << 20, 2 << 20, Integer.MAX_VALUE);
         var value = "v".repeat(10_000);
         try (var full = new WatchFixture(tight, Runnable::run)) {
@@ -95,78 +95,77 @@ class WatchBackpressureTest {
                 full.put("k", value);
                 assertExactly(i + 2, i + 2, quick.eventsUpTo(i + 2));
             }
-            full.awaitCensus(41, 40, 41);
+            full.awaitCounts(41, 40, 41);
             // Beyond the limit, each stream may still hold 4 KiB in a batch and in the queue behind it.
-            long most = tight.waiting().limitBytes() + 40 * 2 * 4096;
-            assertTrue(
-                    tight.waiting().usedBytes() <= most, () -> tight.waiting().usedBytes() + " of " + most);
+            long max = tight.budget().limitBytes() + 40 * 2 * 4096;
+            assertTrue(tight.budget().usedBytes() <= max, () -> tight.budget().usedBytes() + " of " + max);
             for (var client : slow) {
                 client.startReading();
                 assertExactly(2, 301, client.eventsUpTo(301));
                 client.close();
             }
             quick.close();
-            full.awaitCensus(0, 0, 0);
-            full.await(() -> tight.waiting().usedBytes() == 0);
+            full.awaitCounts(0, 0, 0);
+            full.await(() -> tight.budget().usedBytes() == 0);
         }
     }
 
     @Test
     void fullStream_acceptsNoRequests() { // this bounds the answers to requests
-        var slow = environment.open();
+        var slow = fixture.open();
         slow.created(watch("k", "l"));
         slow.stopReading();
-        environment.puts(500);
-        environment.awaitCensus(1, 1, 1);
+        fixture.puts(500);
+        fixture.awaitCounts(1, 1, 1);
         for (int i = 0; i < 100; i++) slow.create(watch("x"));
-        environment.puts(1);
+        fixture.puts(1);
         // The number of accepted requests depends on how far the stream got with the puts. Never all of them fit.
         int accepted = slow.accepted.get();
         assertTrue(accepted <= 1 + WatchFixture.SETTINGS.queuedResponses(), () -> accepted + " requests accepted");
         disk.release();
         slow.startReading();
-        environment.await(() -> slow.accepted.get() == 101);
+        fixture.await(() -> slow.accepted.get() == 101);
     }
 
     @Test
-    void eventsDuringHistory_areHeldAndFollowIt() { // spec W-14
-        var client = environment.open();
-        environment.puts(10);
+    void eventsDuringCatchUp_areBufferedAndSentAfterIt() { // spec W-14
+        var client = fixture.open();
+        fixture.puts(10);
         client.created(watch("k", "l").setStartRevision(1));
         var reading = disk.take();
-        environment.puts(10);
+        fixture.puts(10);
         reading.run();
         assertExactly(2, 21, client.eventsUpTo(21));
     }
 
     @Test
-    void tooManyEventsDuringHistory_areReadLater() { // the limit for held events
-        var client = environment.open();
-        environment.puts(10);
+    void tooManyEventsDuringCatchUp_areReadFromHistory() { // the limit for held events
+        var client = fixture.open();
+        fixture.puts(10);
         client.created(watch("k", "l").setStartRevision(1));
         var reading = disk.take();
-        environment.puts(WatchFixture.SETTINGS.heldDeliveries() + 500);
-        environment.awaitCensus(1, 1, 1);
-        client.askProgress();
-        environment.await(() -> client.accepted.get() == 2);
+        fixture.puts(WatchFixture.SETTINGS.heldDeliveries() + 500);
+        fixture.awaitCounts(1, 1, 1);
+        client.requestProgress();
+        fixture.await(() -> client.accepted.get() == 2);
         disk.release();
         reading.run();
-        assertExactly(2, environment.store.revision(), client.eventsUpTo(environment.store.revision()));
+        assertExactly(2, fixture.store.revision(), client.eventsUpTo(fixture.store.revision()));
         client.expectNothing();
     }
 
     @Test
-    void streamThatDoesNotAnswerTheHub_isTakenOffTheLivePath() { // spec W-32
-        var client = environment.open();
+    void streamDoesNotAcknowledge_becomesUnsyncedAndCatchesUp() { // spec W-32
+        var client = fixture.open();
         client.created(watch("k", "l"));
         // Each put is published as one batch, while a request that waits for this thread keeps the stream busy.
         var gate = new CountDownLatch(1);
         client.tell(new WatchStream.Request(WatchRequest.getDefaultInstance(), () -> awaitQuietly(gate)));
-        environment.puts(WatchFixture.SETTINGS.liveMessages() + 200);
+        fixture.puts(WatchFixture.SETTINGS.liveMessages() + 200);
         gate.countDown();
         disk.release();
-        assertExactly(2, environment.store.revision(), client.eventsUpTo(environment.store.revision()));
-        environment.awaitCensus(1, 0, 1);
+        assertExactly(2, fixture.store.revision(), client.eventsUpTo(fixture.store.revision()));
+        fixture.awaitCounts(1, 0, 1);
     }
 
     private static void awaitQuietly(CountDownLatch gate) {
@@ -180,16 +179,16 @@ class WatchBackpressureTest {
     @Test
     void eightHundredWatchesOnOneStream_nothingIsLost() { // faults W4
         disk.release();
-        var client = environment.open();
+        var client = fixture.open();
         for (int i = 0; i < 800; i++) client.created(watch("k", "l").setPrevKv(i % 2 == 0));
         client.stopReading();
-        environment.puts(20);
+        fixture.puts(20);
         client.startReading();
         var last = new long[800];
         for (long left = 800 * 20; left > 0; ) {
-            var answer = client.next();
-            int id = (int) answer.getWatchId();
-            for (var event : answer.getEventsList()) {
+            var response = client.next();
+            int id = (int) response.getWatchId();
+            for (var event : response.getEventsList()) {
                 long revision = event.getKv().getModRevision();
                 assertEquals(last[id] == 0 ? 2 : last[id] + 1, revision, () -> "watch " + id);
                 last[id] = revision;
@@ -201,7 +200,7 @@ class WatchBackpressureTest {
 
     @Test
     void thousandsOfCreationsAndCancels_leaveNothing() { // faults W11
-        var client = environment.open();
+        var client = fixture.open();
         for (int round = 0; round < 100; round++) {
             for (int i = 0; i < 100; i++) {
                 client.create(watch("k" + i, i % 2 == 0 ? "" : "l").setWatchId(1000 + i));
@@ -209,27 +208,27 @@ class WatchBackpressureTest {
             }
             for (int i = 0; i < 200; i++) client.next();
         }
-        environment.awaitCensus(0, 0, 1);
+        fixture.awaitCounts(0, 0, 1);
         for (int i = 0; i < 200; i++) {
-            var guest = environment.open();
+            var guest = fixture.open();
             guest.created(watch("k", "l"));
             guest.close();
         }
-        environment.awaitCensus(0, 0, 1);
+        fixture.awaitCounts(0, 0, 1);
     }
 
     @Test
-    void farBehind_doesNotStarveTheOthers() { // fairness of catching up
-        environment.puts(4000);
-        var client = environment.open();
+    void watchFarBehind_doesNotStarveOthers() { // fairness of catching up
+        fixture.puts(4000);
+        var client = fixture.open();
         client.created(watch("k", "l").setStartRevision(1));
         client.created(watch("k", "l").setStartRevision(3990));
         disk.release();
         long farEvents = 0;
         for (boolean nearDone = false; !nearDone; ) {
-            var answer = client.next();
-            if (answer.getWatchId() == 0) farEvents += answer.getEventsCount();
-            nearDone = answer.getWatchId() == 1;
+            var response = client.next();
+            if (response.getWatchId() == 0) farEvents += response.getEventsCount();
+            nearDone = response.getWatchId() == 1;
         }
         assertTrue(farEvents < 4000, "the near one waited for the far one");
     }

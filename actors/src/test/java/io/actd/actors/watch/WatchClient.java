@@ -49,8 +49,8 @@ final class WatchClient implements WatchResponseSink {
     }
 
     @Override
-    public void fail(EtcdError refusal) {
-        failures.add(refusal);
+    public void fail(EtcdError error) {
+        failures.add(error);
     }
 
     void attach(ActorRef<WatchStream.Command> opened) {
@@ -100,10 +100,10 @@ final class WatchClient implements WatchResponseSink {
     /** Creates a watch and returns its created answer. */
     WatchResponse created(WatchCreateRequest.Builder create) {
         create(create);
-        var answer = next();
-        assertTrue(answer.getCreated(), () -> "expected a created answer: " + answer);
-        assertFalse(answer.getCanceled(), () -> "refused: " + answer);
-        return answer;
+        var response = next();
+        assertTrue(response.getCreated(), () -> "expected a created answer: " + response);
+        assertFalse(response.getCanceled(), () -> "refused: " + response);
+        return response;
     }
 
     void cancel(long id) {
@@ -111,7 +111,7 @@ final class WatchClient implements WatchResponseSink {
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
     }
 
-    void askProgress() {
+    void requestProgress() {
         request(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
     }
 
@@ -121,9 +121,9 @@ final class WatchClient implements WatchResponseSink {
 
     WatchResponse next() {
         try {
-            var answer = inbox.poll(10, TimeUnit.SECONDS);
-            if (answer == null) throw new AssertionError("no answer");
-            return answer;
+            var response = inbox.poll(10, TimeUnit.SECONDS);
+            if (response == null) throw new AssertionError("no answer");
+            return response;
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -134,10 +134,10 @@ final class WatchClient implements WatchResponseSink {
      * {@code DELETE key@revision}.
      */
     WatchResponse expect(long id, String... events) {
-        var answer = next();
-        assertEquals(id, answer.getWatchId(), answer::toString);
-        assertEquals(List.of(events), texts(answer));
-        return answer;
+        var response = next();
+        assertEquals(id, response.getWatchId(), response::toString);
+        assertEquals(List.of(events), texts(response));
+        return response;
     }
 
     /**
@@ -146,9 +146,9 @@ final class WatchClient implements WatchResponseSink {
      */
     void expectNothing() {
         create(watch("x").setStartRevision(-1));
-        var answer = next();
-        assertEquals(WatchSpec.NO_ID, answer.getWatchId(), () -> "expected nothing: " + answer);
-        assertTrue(answer.getCreated() && answer.getCanceled(), () -> "expected nothing: " + answer);
+        var response = next();
+        assertEquals(WatchSpec.NO_ID, response.getWatchId(), () -> "expected nothing: " + response);
+        assertTrue(response.getCreated() && response.getCanceled(), () -> "expected nothing: " + response);
     }
 
     /** Reads answers until one has an event of that revision. Returns all events so far, in the order of arrival. */
@@ -160,8 +160,8 @@ final class WatchClient implements WatchResponseSink {
         return events;
     }
 
-    static List<String> texts(WatchResponse answer) {
-        return answer.getEventsList().stream().map(WatchClient::text).toList();
+    static List<String> texts(WatchResponse response) {
+        return response.getEventsList().stream().map(WatchClient::text).toList();
     }
 
     static String text(Event event) {

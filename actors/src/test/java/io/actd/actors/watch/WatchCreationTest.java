@@ -14,44 +14,44 @@ import org.junit.jupiter.api.Test;
 
 /** Spec W-1 to W-10. */
 class WatchCreationTest {
-    private final WatchFixture environment = new WatchFixture();
-    private final WatchClient client = environment.open();
+    private final WatchFixture fixture = new WatchFixture();
+    private final WatchClient client = fixture.open();
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     @Test
     void created_carriesTheRevisionOfRegistration() { // spec W-6
-        environment.puts(4);
-        var answer = client.created(watch("k"));
-        assertEquals(WatchFixture.header(5), answer.getHeader());
-        assertEquals(0, answer.getEventsCount());
-        assertEquals("", answer.getCancelReason());
+        fixture.puts(4);
+        var response = client.created(watch("k"));
+        assertEquals(WatchFixture.header(5), response.getHeader());
+        assertEquals(0, response.getEventsCount());
+        assertEquals("", response.getCancelReason());
     }
 
     @Test
-    void manyRequests_areAnsweredInTheirOrder() { // spec W-2
+    void manyRequests_getResponsesInOrder() { // spec W-2
         for (int i = 0; i < 300; i++) {
             client.create(i % 3 == 0 ? watch("k").setStartRevision(-1) : watch("k" + i));
         }
         long id = 0;
         for (int i = 0; i < 300; i++) {
-            var answer = client.next();
-            assertTrue(answer.getCreated());
-            assertEquals(i % 3 == 0 ? -1 : id++, answer.getWatchId());
+            var response = client.next();
+            assertTrue(response.getCreated());
+            assertEquals(i % 3 == 0 ? -1 : id++, response.getWatchId());
         }
-        environment.await(() -> client.accepted.get() == 300);
+        fixture.await(() -> client.accepted.get() == 300);
     }
 
     @Test
     void emptyKey_isTheLowestKey() { // spec W-3
         client.created(WatchCreateRequest.newBuilder());
         client.created(WatchCreateRequest.newBuilder().setRangeEnd(WatchFixture.bytes("\0")));
-        environment.put("a", "1");
+        fixture.put("a", "1");
         client.expect(1, "PUT a@2");
-        environment.put("\0", "1");
+        fixture.put("\0", "1");
         var first = client.next();
         var second = client.next();
         assertEquals(1, first.getWatchId() + second.getWatchId());
@@ -71,25 +71,25 @@ class WatchCreationTest {
     @Test
     void explicitId_mayBeUsedAgainAfterItsCancel() { // spec W-4, W-8
         client.created(watch("a").setWatchId(7));
-        expectRefused(watch("b").setWatchId(7), EtcdError.WATCH_DUPLICATE_ID);
+        expectRejected(watch("b").setWatchId(7), EtcdError.WATCH_DUPLICATE_ID);
         client.cancel(7);
         assertTrue(client.next().getCanceled());
         client.created(watch("b").setWatchId(7));
-        environment.put("a", "1");
-        environment.put("b", "1");
+        fixture.put("a", "1");
+        fixture.put("b", "1");
         client.expect(7, "PUT b@3");
     }
 
     @Test
-    void otherNegativeIds_areFine_butMinusOneIsRefused() { // spec leases.md
-        expectRefused(watch("a").setWatchId(-1), EtcdError.WATCH_DUPLICATE_ID);
+    void negativeIds_onlyMinusOneIsRejected() { // spec leases.md
+        expectRejected(watch("a").setWatchId(-1), EtcdError.WATCH_DUPLICATE_ID);
         assertEquals(-2, client.created(watch("a").setWatchId(-2)).getWatchId());
     }
 
     @Test
-    void startAtZero_neverHearsAnAnsweredWrite() { // spec W-5
+    void startAtZero_skipsAcknowledgedWrites() { // spec W-5
         for (int i = 0; i < 200; i++) {
-            long written = environment.put("k", "v");
+            long written = fixture.put("k", "v");
             assertEquals(written, client.created(watch("k")).getHeader().getRevision());
             client.cancel(i);
             assertTrue(client.next().getCanceled());
@@ -99,53 +99,53 @@ class WatchCreationTest {
     @Test
     void startInTheFuture_waitsForItsRevision() { // spec W-5
         client.created(watch("k").setStartRevision(4));
-        environment.put("k", "2");
-        environment.put("k", "3");
-        environment.put("k", "4");
+        fixture.put("k", "2");
+        fixture.put("k", "3");
+        fixture.put("k", "4");
         client.expect(0, "PUT k@4");
     }
 
     @Test
     void startInThePast_getsHistoryThenLiveEvents() { // spec W-5
-        environment.put("k", "2");
-        environment.put("k", "3");
+        fixture.put("k", "2");
+        fixture.put("k", "3");
         client.created(watch("k").setStartRevision(3));
-        environment.put("k", "4");
+        fixture.put("k", "4");
         assertEquals(2, client.eventsUpTo(4).size());
     }
 
     @Test
-    void negativeStart_isRefusedFirst() { // spec W-5, W-8, faults W8
-        expectRefused(watch("b", "a").setStartRevision(-1).setWatchId(-1), EtcdError.COMPACTED);
-        environment.put("k", "2");
+    void negativeStart_isRejectedFirst() { // spec W-5, W-8, faults W8
+        expectRejected(watch("b", "a").setStartRevision(-1).setWatchId(-1), EtcdError.COMPACTED);
+        fixture.put("k", "2");
         client.created(watch("k"));
     }
 
     @Test
-    void emptyRange_isRefusedBeforeADuplicateId() { // spec W-8
+    void emptyRange_isRejectedBeforeDuplicateId() { // spec W-8
         client.created(watch("k").setWatchId(5));
-        expectRefused(watch("b", "a").setWatchId(5), EtcdError.WATCH_RANGE_EMPTY);
-        expectRefused(watch("a", "a"), EtcdError.WATCH_RANGE_EMPTY);
+        expectRejected(watch("b", "a").setWatchId(5), EtcdError.WATCH_RANGE_EMPTY);
+        expectRejected(watch("a", "a"), EtcdError.WATCH_RANGE_EMPTY);
         client.created(watch("b", "\0"));
     }
 
-    private void expectRefused(WatchCreateRequest.Builder create, EtcdError refusal) {
+    private void expectRejected(WatchCreateRequest.Builder create, EtcdError error) {
         client.create(create);
         assertEquals(
                 WatchResponse.newBuilder()
-                        .setHeader(WatchFixture.header(environment.store.revision()))
+                        .setHeader(WatchFixture.header(fixture.store.revision()))
                         .setWatchId(-1)
                         .setCreated(true)
                         .setCanceled(true)
-                        .setCancelReason(refusal.text())
+                        .setCancelReason(error.text())
                         .build(),
                 client.next());
     }
 
     @Test
     void startBelowTheCompactedRevision_isCreatedThenCancelled() { // spec W-9, W-25
-        environment.puts(5);
-        environment.compact(4);
+        fixture.puts(5);
+        fixture.compact(4);
         client.created(watch("k", "l").setStartRevision(3));
         assertEquals(
                 WatchResponse.newBuilder()
@@ -157,7 +157,7 @@ class WatchCreationTest {
     }
 
     @Test
-    void requestWithoutMember_isIgnored() { // spec W-10
+    void emptyRequest_isIgnored() { // spec W-10
         client.request(WatchRequest.newBuilder());
         client.expectNothing();
         assertEquals(2, client.accepted.get());
@@ -166,12 +166,12 @@ class WatchCreationTest {
     @Test
     void undefinedFilters_areIgnored() { // spec W-10
         client.created(watch("k").addFiltersValue(17));
-        environment.put("k", "1");
+        fixture.put("k", "1");
         client.expect(0, "PUT k@2");
     }
 
     @Test
-    void cancelBehindCreate_isAnsweredBehindIt() { // spec W-35
+    void cancelRightAfterCreate_respondsInOrder() { // spec W-35
         client.create(watch("k"));
         client.cancel(0);
         assertTrue(client.next().getCreated());

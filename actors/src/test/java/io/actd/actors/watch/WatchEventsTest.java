@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Test;
 
 /** Spec W-11 to W-19. */
 class WatchEventsTest {
-    private final WatchFixture environment = new WatchFixture();
-    private final WatchClient client = environment.open();
+    private final WatchFixture fixture = new WatchFixture();
+    private final WatchClient client = fixture.open();
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     @Test
-    void put_showsTheFullPair_deleteOnlyKeyAndRevision() { // spec W-11
+    void putAndDelete_carryKeyValueAndTombstone() { // spec W-11
         client.created(watch("k"));
-        environment.write(txn -> txn.put(bytes("k"), bytes("v"), 0));
-        environment.delete("k");
+        fixture.write(txn -> txn.put(bytes("k"), bytes("v"), 0));
+        fixture.delete("k");
         var put = client.expect(0, "PUT k@2").getEvents(0).getKv();
         assertEquals(
                 KeyValue.newBuilder()
@@ -47,25 +47,25 @@ class WatchEventsTest {
     }
 
     @Test
-    void previousPair_isThatBeforeTheRevision_exceptForCreations() { // spec W-12
+    void prevKv_isSetExceptForCreations() { // spec W-12
         client.created(watch("k").setPrevKv(true));
-        environment.put("k", "a");
-        environment.put("k", "b");
-        environment.delete("k");
-        environment.put("k", "c");
+        fixture.put("k", "a");
+        fixture.put("k", "b");
+        fixture.delete("k");
+        fixture.put("k", "c");
         assertEquals(List.of("", "a", "b", ""), previousValues(client.eventsUpTo(5)));
 
-        var late = environment.open();
+        var late = fixture.open();
         late.created(watch("k").setPrevKv(true).setStartRevision(1));
         assertEquals(List.of("", "a", "b", ""), previousValues(late.eventsUpTo(5)));
     }
 
     @Test
-    void previousPair_isAbsentOnceCompacted() { // spec W-12
-        environment.put("k", "a");
-        environment.put("k", "b");
-        environment.compact(3);
-        environment.removeCompacted();
+    void prevKvCompacted_isAbsent() { // spec W-12
+        fixture.put("k", "a");
+        fixture.put("k", "b");
+        fixture.compact(3);
+        fixture.removeCompacted();
         client.created(watch("k").setPrevKv(true).setStartRevision(3));
         assertEquals(List.of(""), previousValues(client.eventsUpTo(3)));
     }
@@ -77,26 +77,26 @@ class WatchEventsTest {
     }
 
     @Test
-    void filters_dropTheirKind_andNothingIsSentForNothing() { // spec W-13
+    void filters_dropEventsWithoutEmptyResponses() { // spec W-13
         client.created(watch("k").addFilters(FilterType.NOPUT));
         client.created(watch("k").addFilters(FilterType.NODELETE));
         client.created(watch("k").addFilters(FilterType.NOPUT).addFilters(FilterType.NODELETE));
-        environment.put("k", "a");
-        environment.delete("k");
+        fixture.put("k", "a");
+        fixture.delete("k");
         client.expect(1, "PUT k@2");
         client.expect(0, "DELETE k@3");
         client.expectNothing();
     }
 
     @Test
-    void oneRevision_isOneAnswer_liveAndInHistory() { // spec W-14, W-15, W-16
+    void oneRevision_isNeverSplitAcrossResponses() { // spec W-14, W-15, W-16
         client.created(watch("a", "z"));
-        environment.write(txn -> {
+        fixture.write(txn -> {
             txn.put(bytes("b"), bytes("1"), 0);
             txn.put(bytes("a"), bytes("1"), 0);
             txn.put(bytes("zz"), bytes("1"), 0);
         });
-        environment.write(txn -> txn.delete(KeyRange.of(bytes("a"), bytes("z"))));
+        fixture.write(txn -> txn.delete(KeyRange.of(bytes("a"), bytes("z"))));
         assertEquals(2, client.expect(0, "PUT b@2", "PUT a@2").getHeader().getRevision());
         assertEquals(3, client.expect(0, "DELETE a@3", "DELETE b@3").getHeader().getRevision());
 
@@ -106,15 +106,15 @@ class WatchEventsTest {
     }
 
     @Test
-    void longHistory_comesInAnswersOfAtMostAThousandRevisions() { // spec W-15, W-16
-        environment.puts(2500);
+    void longHistory_comesInPagesOfAThousandRevisions() { // spec W-15, W-16
+        fixture.puts(2500);
         client.created(watch("k", "l").setStartRevision(1));
         long last = 1;
         while (last < 2501) {
-            var answer = client.next();
-            assertTrue(answer.getEventsCount() <= 1000);
-            assertEquals(2501, answer.getHeader().getRevision());
-            for (var event : answer.getEventsList())
+            var response = client.next();
+            assertTrue(response.getEventsCount() <= 1000);
+            assertEquals(2501, response.getHeader().getRevision());
+            for (var event : response.getEventsList())
                 assertEquals(++last, event.getKv().getModRevision());
         }
     }
@@ -125,11 +125,11 @@ class WatchEventsTest {
         client.created(watch("a"));
         client.created(watch("a", "c"));
         client.created(watch("b", "\0"));
-        environment.put("b", "1");
+        fixture.put("b", "1");
         var ids = new ArrayList<Long>();
         for (int i = 0; i < 2; i++) ids.add(client.next().getWatchId());
         assertTrue(ids.containsAll(List.of(2L, 3L)));
-        environment.put("a", "1");
+        fixture.put("a", "1");
         ids.clear();
         for (int i = 0; i < 3; i++) ids.add(client.next().getWatchId());
         assertTrue(ids.containsAll(List.of(0L, 1L, 2L)));
@@ -137,23 +137,23 @@ class WatchEventsTest {
     }
 
     @Test
-    void largeAnswer_isSplitOnlyForWhoAsked() { // spec W-18
+    void largeResponse_isFragmentedOnlyOnRequest() { // spec W-18
         client.created(watch("k", "l").setFragment(true));
         client.created(watch("k", "l"));
         var value = ByteString.copyFrom(new byte[900 << 10]);
-        environment.write(txn -> {
+        fixture.write(txn -> {
             for (int i = 0; i < 5; i++) txn.put(bytes("k" + i), value, 0);
         });
-        var pieces = new ArrayList<WatchResponse>();
-        do pieces.add(client.next());
-        while (pieces.getLast().getFragment());
-        assertEquals(3, pieces.size());
+        var fragments = new ArrayList<WatchResponse>();
+        do fragments.add(client.next());
+        while (fragments.getLast().getFragment());
+        assertEquals(3, fragments.size());
         var keys = new ArrayList<String>();
-        for (var piece : pieces) {
-            assertTrue(piece.getSerializedSize() < 2 << 20);
-            assertEquals(0, piece.getWatchId());
-            assertEquals(WatchFixture.header(2), piece.getHeader());
-            keys.addAll(WatchClient.texts(piece));
+        for (var fragment : fragments) {
+            assertTrue(fragment.getSerializedSize() < 2 << 20);
+            assertEquals(0, fragment.getWatchId());
+            assertEquals(WatchFixture.header(2), fragment.getHeader());
+            keys.addAll(WatchClient.texts(fragment));
         }
         assertEquals(List.of("PUT k0@2", "PUT k1@2", "PUT k2@2", "PUT k3@2", "PUT k4@2"), keys);
 
@@ -166,24 +166,24 @@ class WatchEventsTest {
     @Test
     void oneLargeEvent_isNotSplit() { // spec W-18
         client.created(watch("k").setFragment(true));
-        environment.write(txn -> txn.put(bytes("k"), ByteString.copyFrom(new byte[3 << 20]), 0));
+        fixture.write(txn -> txn.put(bytes("k"), ByteString.copyFrom(new byte[3 << 20]), 0));
         assertFalse(client.expect(0, "PUT k@2").getFragment());
     }
 
     @Test
     void event_isReadableWhenItArrives() { // spec W-19, §21 no. 10
         client.created(watch("k"));
-        environment.put("k", "v");
+        fixture.put("k", "v");
         long revision = client.expect(0, "PUT k@2").getHeader().getRevision();
-        assertTrue(environment.store.revision() >= revision);
+        assertTrue(fixture.store.revision() >= revision);
     }
 
     @Test
     void deleteAtTheCompactedRevision_stillArrives() { // faults W5, W6
-        environment.put("k", "v");
-        environment.delete("k");
-        environment.compact(3);
-        environment.removeCompacted();
+        fixture.put("k", "v");
+        fixture.delete("k");
+        fixture.compact(3);
+        fixture.removeCompacted();
         client.created(watch("k").setStartRevision(3));
         client.expect(0, "DELETE k@3");
     }
@@ -191,13 +191,13 @@ class WatchEventsTest {
     @Test
     void resumeAtLastPlusOne_givesExactlyTheMissing() { // spec W-30, faults W13
         client.created(watch("k", "l"));
-        environment.puts(3);
+        fixture.puts(3);
         assertEquals(3, client.eventsUpTo(4).size());
         client.close();
-        environment.puts(3);
-        var again = environment.open();
+        fixture.puts(3);
+        var again = fixture.open();
         again.created(watch("k", "l").setStartRevision(5));
-        environment.puts(3);
+        fixture.puts(3);
         assertEquals(6, again.eventsUpTo(10).size());
         again.expectNothing();
     }

@@ -205,7 +205,7 @@ final class WatchFixture implements AutoCloseable {
         hub.tell(new WatchHub.Restored(revision));
     }
 
-    void awaitCensus(int watchers, int slow, int streams) {
+    void awaitCounts(int watchers, int slow, int streams) {
         await(() -> counts.watchers == watchers && counts.slow == slow && counts.streams == streams);
         assertEquals(streams, counts.streams);
     }

@@ -46,26 +46,26 @@ class WatchGuaranteesTest {
 
     @ParameterizedTest(name = "replay with -Dactd.seed={0}")
     @MethodSource("seeds")
-    void randomWeather_everyGuaranteeHolds(long seed) {
+    void randomFaults_everyGuaranteeHolds(long seed) {
         try (ExecutorService disk = Executors.newSingleThreadExecutor();
-                var environment = new WatchFixture(TIGHT, disk)) {
-            var run = new Run(environment, new SplittableRandom(seed));
+                var fixture = new WatchFixture(TIGHT, disk)) {
+            var run = new Run(fixture, new SplittableRandom(seed));
             for (int step = 0; step < STEPS; step++) run.step();
             run.finish();
         }
     }
 
     private static final class Run {
-        private final WatchFixture environment;
+        private final WatchFixture fixture;
         private final SplittableRandom random;
-        private final EventLog record = new EventLog();
+        private final EventLog writes = new EventLog();
         private final List<VerifyingWatchClient> clients = new ArrayList<>();
         private long compacted;
 
-        Run(WatchFixture environment, SplittableRandom random) {
-            this.environment = environment;
+        Run(WatchFixture fixture, SplittableRandom random) {
+            this.fixture = fixture;
             this.random = random;
-            for (int i = 0; i < 4; i++) clients.add(new VerifyingWatchClient(environment.open(), record));
+            for (int i = 0; i < 4; i++) clients.add(new VerifyingWatchClient(fixture.open(), writes));
         }
 
         void step() {
@@ -76,10 +76,10 @@ class WatchGuaranteesTest {
                 case 4 -> client.client.stopReading();
                 case 5, 6 -> client.client.startReading();
                 case 7, 8 -> client.client.readOnce();
-                case 9, 10 -> client.client.askProgress();
+                case 9, 10 -> client.client.requestProgress();
                 case 11 -> compact();
-                case 12 -> environment.holdBack();
-                case 13, 14 -> environment.publish();
+                case 12 -> fixture.holdBack();
+                case 13, 14 -> fixture.publish();
                 case 15 -> restore();
                 case 16 -> replace(client);
                 case 17 -> client.client.tell(WatchStream.ProgressTick.INSTANCE);
@@ -89,9 +89,9 @@ class WatchGuaranteesTest {
         }
 
         private void write() {
-            long before = environment.store.revision();
+            long before = fixture.store.revision();
             var events = new ArrayList<Event>();
-            environment.write(txn -> {
+            fixture.write(txn -> {
                 int changes = 1 + random.nextInt(3);
                 for (int i = 0; i < changes; i++) {
                     var key = key();
@@ -102,29 +102,29 @@ class WatchGuaranteesTest {
                 }
                 events.addAll(txn.events());
             });
-            if (environment.store.revision() > before) record.add(environment.store.revision(), events);
+            if (fixture.store.revision() > before) writes.add(fixture.store.revision(), events);
         }
 
         private void compact() {
-            long to = environment.store.revision() - random.nextInt(60);
+            long to = fixture.store.revision() - random.nextInt(60);
             if (to <= compacted || to < 1 || random.nextInt(3) > 0) return;
             compacted = to;
-            record.compacted(to);
-            environment.compact(to);
-            environment.removeCompacted();
+            writes.compacted(to);
+            fixture.compact(to);
+            fixture.removeCompacted();
         }
 
         private void restore() {
-            environment.holdBack();
+            fixture.holdBack();
             for (int i = random.nextInt(5); i > 0; i--) write();
-            environment.restore();
+            fixture.restore();
         }
 
         /** Disconnects the client, and resumes its watches after the events that they had seen (spec W-30). */
         private void replace(VerifyingWatchClient client) {
             client.client.close();
             client.check();
-            var again = new VerifyingWatchClient(environment.open(), record);
+            var again = new VerifyingWatchClient(fixture.open(), writes);
             clients.set(clients.indexOf(client), again);
             client.resumed().forEach(again::create);
         }
@@ -147,33 +147,33 @@ class WatchGuaranteesTest {
             if (random.nextInt(4) == 0) create.addFilters(FilterType.NOPUT);
             if (random.nextInt(4) == 0) create.addFilters(FilterType.NODELETE);
             if (random.nextInt(3) > 0) {
-                create.setStartRevision(Math.max(0, environment.store.revision() + 10 - random.nextInt(100)));
+                create.setStartRevision(Math.max(0, fixture.store.revision() + 10 - random.nextInt(100)));
             }
             return create;
         }
 
         /** Lets all clients read again. Then all of them must get all their events. */
         void finish() {
-            environment.publish();
+            fixture.publish();
             clients.forEach(client -> client.client.startReading());
-            long last = environment.store.revision();
-            environment.await(() -> {
+            long last = fixture.store.revision();
+            fixture.await(() -> {
                 clients.forEach(VerifyingWatchClient::check);
                 return clients.stream().allMatch(client -> client.isCompleteTo(last));
             });
-            environment.await(() -> environment.counts.slow == 0);
+            fixture.await(() -> fixture.counts.slow == 0);
             clients.forEach(client -> {
-                client.client.askProgress();
+                client.client.requestProgress();
                 client.create(WatchCreateRequest.newBuilder().setStartRevision(-1)); // comes after the progress note
-                environment.await(() -> {
+                fixture.await(() -> {
                     client.check();
                     return client.isCompleteTo(last);
                 });
-                assertEquals(client.mayBeToldProgress(last), client.lastManualProgress() == last);
+                assertEquals(client.expectsProgress(last), client.lastManualProgress() == last);
             });
             clients.forEach(client -> client.client.close());
-            environment.awaitCensus(0, 0, 0);
-            assertTrue(record.checkedEvents() > 100, () -> "only " + record.checkedEvents() + " events were seen");
+            fixture.awaitCounts(0, 0, 0);
+            assertTrue(writes.checkedEvents() > 100, () -> "only " + writes.checkedEvents() + " events were seen");
         }
     }
 }

@@ -14,12 +14,12 @@ class WatchProgressTest {
     private static final Duration PERIOD = WatchFixture.PROGRESS.plus(WatchFixture.PROGRESS.dividedBy(10));
 
     private final ManualExecutor disk = new ManualExecutor();
-    private final WatchFixture environment = new WatchFixture(WatchFixture.SETTINGS, disk);
-    private final WatchClient client = environment.open();
+    private final WatchFixture fixture = new WatchFixture(WatchFixture.SETTINGS, disk);
+    private final WatchClient client = fixture.open();
 
     @AfterEach
     void close() {
-        environment.close();
+        fixture.close();
     }
 
     private static WatchResponse progress(long id, long revision) {
@@ -30,98 +30,98 @@ class WatchProgressTest {
     }
 
     @Test
-    void idleWatch_isToldEachPeriod_ifItAsked() { // spec W-21, W-22, faults W10
+    void idleWatch_isNotifiedEachIntervalIfRequested() { // spec W-21, W-22, faults W10
         client.created(watch("a").setProgressNotify(true));
         client.created(watch("a"));
-        environment.puts(3);
-        environment.time.timePasses(PERIOD);
+        fixture.puts(3);
+        fixture.time.timePasses(PERIOD);
         assertEquals(progress(0, 4), client.next());
-        environment.puts(1);
-        environment.time.timePasses(PERIOD);
+        fixture.puts(1);
+        fixture.time.timePasses(PERIOD);
         assertEquals(progress(0, 5), client.next());
         client.expectNothing();
     }
 
     @Test
-    void noNote_beforeThePeriodIsOver() { // spec W-21
+    void intervalNotElapsed_sendsNoNotification() { // spec W-21
         client.created(watch("a").setProgressNotify(true));
-        environment.time.timePasses(WatchFixture.PROGRESS.minusMillis(1));
+        fixture.time.timePasses(WatchFixture.PROGRESS.minusMillis(1));
         client.expectNothing();
     }
 
     @Test
-    void watchWithEvents_isToldAPeriodLater() { // spec W-21
+    void watchWithEvents_isNotifiedOneIntervalLater() { // spec W-21
         client.created(watch("a").setProgressNotify(true));
-        environment.put("a", "1");
+        fixture.put("a", "1");
         client.expect(0, "PUT a@2");
-        environment.time.timePasses(PERIOD);
+        fixture.time.timePasses(PERIOD);
         client.expectNothing();
-        environment.time.timePasses(PERIOD);
+        fixture.time.timePasses(PERIOD);
         assertEquals(progress(0, 2), client.next());
     }
 
     @Test
-    void futureWatch_isNotToldBeforeItsRevision() { // spec W-22, faults W2
+    void futureWatch_isNotNotifiedBeforeItsRevision() { // spec W-22, faults W2
         client.created(watch("a").setStartRevision(3).setProgressNotify(true));
-        environment.time.timePasses(PERIOD);
+        fixture.time.timePasses(PERIOD);
         client.expectNothing();
-        client.askProgress();
+        client.requestProgress();
         client.expectNothing();
-        environment.puts(2);
-        client.askProgress();
+        fixture.puts(2);
+        client.requestProgress();
         assertEquals(progress(-1, 3), client.next());
-        environment.time.timePasses(PERIOD);
+        fixture.time.timePasses(PERIOD);
         assertEquals(progress(0, 3), client.next());
     }
 
     @Test
-    void watchInItsHistory_isNotTold_andHoldsTheStreamBack() { // spec W-22, W-23, faults W3
-        environment.put("a", "1");
+    void unsyncedWatch_isNotNotifiedAndBlocksProgressRequests() { // spec W-22, W-23, faults W3
+        fixture.put("a", "1");
         client.created(watch("b").setProgressNotify(true));
         client.created(watch("a").setStartRevision(1).setProgressNotify(true));
         var reading = disk.take();
-        environment.time.timePasses(PERIOD);
+        fixture.time.timePasses(PERIOD);
         assertEquals(progress(0, 2), client.next());
-        client.askProgress();
+        client.requestProgress();
         client.expectNothing();
         reading.run();
         client.expect(1, "PUT a@2");
-        client.askProgress();
+        client.requestProgress();
         assertEquals(progress(-1, 2), client.next());
     }
 
     @Test
-    void asked_comesAfterEveryEventItPromises() { // spec W-20, W-23, W-24, faults W3
+    void progressRequest_respondsAfterAllEarlierEvents() { // spec W-20, W-23, W-24, faults W3
         client.created(watch("k", "l"));
         for (int round = 0; round < 50; round++) {
-            environment.puts(3);
-            client.askProgress();
-            long revision = environment.store.revision();
+            fixture.puts(3);
+            client.requestProgress();
+            long revision = fixture.store.revision();
             assertEquals(3, client.eventsUpTo(revision).size());
             assertEquals(progress(-1, revision), client.next());
         }
     }
 
     @Test
-    void asked_withoutWatches_isNotAnswered() { // spec W-23
-        client.askProgress();
+    void progressRequestWithoutWatches_getsNoResponse() { // spec W-23
+        client.requestProgress();
         client.expectNothing();
         client.created(watch("a"));
         client.cancel(0);
         client.next();
-        client.askProgress();
+        client.requestProgress();
         client.expectNothing();
-        environment.await(() -> client.accepted.get() == 6);
+        fixture.await(() -> client.accepted.get() == 6);
     }
 
     @Test
-    void unpublishedRevision_isNotPromised() { // spec W-20
+    void unpublishedRevision_isNotReported() { // spec W-20
         client.created(watch("k", "l"));
-        environment.holdBack();
-        environment.puts(2);
-        client.askProgress();
+        fixture.holdBack();
+        fixture.puts(2);
+        client.requestProgress();
         assertEquals(progress(-1, 1), client.next());
-        environment.publish();
+        fixture.publish();
         assertEquals(2, client.eventsUpTo(3).size());
     }
 }

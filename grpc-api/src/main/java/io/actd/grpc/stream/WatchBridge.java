@@ -178,12 +178,12 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         }
 
         @Override
-        public void released(int keyBytes) {
+        public void onReleased(int keyBytes) {
             account.free(watchBytes(keyBytes));
         }
 
         @Override
-        public @Nullable EtcdError refusal(RangeRequest range) {
+        public @Nullable EtcdError authorize(RangeRequest range) {
             return shared.access().refusal(caller, checks -> checks.check(range));
         }
 

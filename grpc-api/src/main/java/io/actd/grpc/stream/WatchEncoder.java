@@ -91,7 +91,7 @@ final class WatchEncoder {
 
         /** Null if the slice has no event: then it is skipped. The last slice always has one. */
         private byte @Nullable [] read() {
-            StoredResponse.Slice slice;
+            StoredResponse.Chunk slice;
             try {
                 slice = response.read(position, PART_BYTES);
             } catch (ReadCompactedException | BackendClosedException e) {
@@ -107,7 +107,7 @@ final class WatchEncoder {
             return bytes;
         }
 
-        private byte[] encode(StoredResponse.Slice slice) {
+        private byte[] encode(StoredResponse.Chunk slice) {
             var first = slice.events().getFirst();
             if (first.getSerializedSize() <= PART_BYTES) return encoding.events(slice.events());
             var id = new EventId(encoding, first.getKv().getModRevision(), slice.sub(), first.hasPrevKv());

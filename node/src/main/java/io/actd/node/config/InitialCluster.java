@@ -132,7 +132,7 @@ public final class InitialCluster {
         var self = own.toBuilder()
                 .addAllClientURLs(MemberIdentity.texts(config.places().advertisedClients()))
                 .build();
-        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.FOUND;
+        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(
                 self, MemberIds.cluster(all.stream().map(Member::getID).toList()), start, all);
     }

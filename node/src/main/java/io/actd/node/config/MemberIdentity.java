@@ -15,7 +15,7 @@ import java.util.List;
 public record MemberIdentity(Member self, long clusterId, Start start, List<Member> all) {
     /** This member once there is a log: the log gives its identity, and initial-* flags are ignored (spec OP-32, OP-37). */
     public static MemberIdentity restarted(NodeConfig config, long memberId, long clusterId) {
-        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.FOUND;
+        var start = config.founding().forceNew() ? Start.FORCE_NEW_CLUSTER : Start.BOOTSTRAP;
         return new MemberIdentity(self(config, memberId), clusterId, start, List.of());
     }
 

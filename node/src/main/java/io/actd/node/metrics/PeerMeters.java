@@ -57,7 +57,7 @@ final class PeerMeters implements PeerMetrics {
     }
 
     @Override
-    public void peerGone(long peer) {
+    public void peerRemoved(long peer) {
         reachable.remove(MemberIds.hex(peer));
     }
 

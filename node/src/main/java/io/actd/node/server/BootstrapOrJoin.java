@@ -3,9 +3,9 @@ package io.actd.node.server;
 import io.actd.actors.bootstrap.BootstrapProtocol;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterDirectoryClient;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
-import io.actd.actors.bootstrap.JoinMessage.Founder;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.bootstrap.PeerIncarnations;
@@ -46,7 +46,7 @@ final class BootstrapOrJoin {
     /** The identity of this member, and the history that its log will belong to. */
     record Arrived(MemberIdentity identity, Incarnation history) {}
 
-    private record Heard(String from, int round, ClusterAnswer answer) {}
+    private record Heard(String from, int round, DescribeResponse answer) {}
 
     private record MemberOfHistory(long history, long memberId) {}
 
@@ -105,13 +105,13 @@ final class BootstrapOrJoin {
     }
 
     /** The answer to other members that ask this one before it has a log. Any thread. */
-    ClusterAnswer answer() {
+    DescribeResponse answer() {
         if (!mayFound) return NotReady.INSTANCE;
         // The member that asks is there now, so it is asked at once instead of at the next turn.
         cluster.others().stream()
                 .filter(urls -> !respondedAt.containsKey(urls.getFirst()))
                 .forEach(this::askLater);
-        return founding.answer();
+        return founding.response();
     }
 
     /**
@@ -121,14 +121,14 @@ final class BootstrapOrJoin {
      */
     Arrived settle() throws StartupException {
         askAll();
-        while (!founding.isFounded()) {
+        while (!founding.isBootstrapped()) {
             var next = next();
             var arrived = next == null ? null : hear(next);
             if (arrived != null) return arrived;
             if (next == null) askAll();
             logWaiting();
         }
-        return new Arrived(founder, founding.history(System.currentTimeMillis()));
+        return new Arrived(founder, founding.incarnation(System.currentTimeMillis()));
     }
 
     private @Nullable Heard next() throws StartupException {
@@ -143,18 +143,19 @@ final class BootstrapOrJoin {
     private @Nullable Arrived hear(Heard next) throws StartupException {
         var from = next.from();
         switch (next.answer()) {
-            case NotReady notReady -> peers.responded(from, 0);
+            case NotReady notReady -> peers.onResponse(from, 0);
             // Whether its cluster has this member's URLs is not known yet, so it counts whatever its cluster ID.
-            case Starting starting -> peers.responded(from, starting.history().id());
-            case Founder other -> {
-                peers.responded(from, 0);
+            case Starting starting ->
+                peers.onResponse(from, starting.incarnation().id());
+            case Bootstrapping other -> {
+                peers.onResponse(from, 0);
                 if (other.clusterId() != founder.clusterId()) otherCluster(from, other.clusterId());
-                if (mayFound) founding.heard(next.round(), other);
+                if (mayFound) founding.onResponse(next.round(), other);
                 if (next.round() != founding.round()) askAll();
             }
             case Described described -> {
-                founding.heardOfFounded(described.cluster().history().initialDisks());
-                if (!founding.isFounded()) return onDescribed(from, described);
+                founding.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
+                if (!founding.isBootstrapped()) return onDescribed(from, described);
             }
         }
         return null;
@@ -173,19 +174,19 @@ final class BootstrapOrJoin {
 
     private @Nullable Arrived onDescribed(String from, Described described) throws StartupException {
         var running = described.cluster();
-        if (!isOwnCluster(from, running.id(), running.history())) {
+        if (!isOwnCluster(from, running.id(), running.incarnation())) {
             // A restore with other flags changes the cluster ID. A cluster that has this member's URLs may hold the
             // real data.
-            peers.responded(from, cluster.self(running) == null ? 0 : running.historyId());
+            peers.onResponse(from, cluster.self(running) == null ? 0 : running.incarnationId());
             return null;
         }
-        peers.responded(from, running.historyId());
+        peers.onResponse(from, running.incarnationId());
         var own = cluster.self(running);
-        if (own != null && running.standing(own, disk) == ClusterDescription.Standing.ANOTHER) {
-            ranBefore.add(new MemberOfHistory(running.historyId(), own.getID()));
+        if (own != null && running.diskStatus(own, disk) == ClusterDescription.DiskStatus.MISMATCH) {
+            ranBefore.add(new MemberOfHistory(running.incarnationId(), own.getID()));
         }
-        if (peers.mayJoin(running.historyId(), described.hasLeader())) return join(from, described, own);
-        var histories = peers.histories();
+        if (peers.mayJoin(running.incarnationId(), described.hasLeader())) return join(from, described, own);
+        var histories = peers.incarnations();
         if (histories.size() > 1) {
             seat = 0;
             obstructed(
@@ -207,18 +208,20 @@ final class BootstrapOrJoin {
                     + "\"etcdctl member add\"");
             return null;
         }
-        return switch (running.standing(own, disk)) {
-            case ITS_OWN -> arrived(cluster.joined(running, own), running);
+        return switch (running.diskStatus(own, disk)) {
+            case REGISTERED -> arrived(cluster.joined(running, own), running);
             // The same backup, restored again, has the same history id and has forgotten that this member ran.
-            case ITS_FIRST ->
-                ranBefore.contains(new MemberOfHistory(running.historyId(), own.getID())) ? null : joinAsAdded(running);
-            case AWAITED -> {
+            case FIRST ->
+                ranBefore.contains(new MemberOfHistory(running.incarnationId(), own.getID()))
+                        ? null
+                        : joinAsAdded(running);
+            case AWAITING_REGISTRATION -> {
                 checkAdded(running);
                 seat = own.getID();
                 askAll();
                 yield null;
             }
-            case ANOTHER -> {
+            case MISMATCH -> {
                 if (described.replacementRemoved())
                     throw StartupException.because(
                             new LogRollbackException(
@@ -235,7 +238,7 @@ final class BootstrapOrJoin {
         var lost = "member " + id + " has already been bootstrapped, and its data is not here: its disk was lost";
         // The cluster's version must have this feature, and it can not rise while this member is away. Founders that
         // told their disks have the feature in any case.
-        boolean unable = running.history().initialDisks().isEmpty()
+        boolean unable = running.incarnation().initialDisks().isEmpty()
                 && !running.version().isEmpty()
                 && !ServerVersion.parse(running.version()).has(Feature.LOST_DISKS_REPLACED);
         if (unable || !cluster.replacesLostDisks()) throw new StartupException(lost + "; " + remedy(running, own));
@@ -279,7 +282,7 @@ final class BootstrapOrJoin {
                                 .map(MemberIds::hex)
                                 .toList())
                 .log("found the cluster to join");
-        var history = running.history();
+        var history = running.incarnation();
         return new Arrived(identity, history.id() == 0 ? Incarnation.legacy(running.id()) : history);
     }
 
@@ -317,7 +320,7 @@ final class BootstrapOrJoin {
 
     private String need() {
         if (!mayFound) return "a majority of them has to give this member's place to an empty disk";
-        return peers.histories().isEmpty()
+        return peers.incarnations().isEmpty()
                 ? "a new cluster needs all of them once"
                 : "a cluster without a leader is joined only when all members that accept connections have responded";
     }
@@ -356,11 +359,11 @@ final class BootstrapOrJoin {
     }
 
     /** Tries the member's URLs in turn, beginning with the one that worked last. Null if it responds at none. */
-    private @Nullable ClusterAnswer ask(String peer, List<String> urls) {
+    private @Nullable DescribeResponse ask(String peer, List<String> urls) {
         var connected = new AtomicBoolean();
         Runnable onConnected = () -> {
             connected.set(true);
-            peers.connected(peer);
+            peers.onConnected(peer);
         };
         var errors = new ArrayList<String>();
         int first = urls.indexOf(respondedAt.getOrDefault(peer, peer));
@@ -388,11 +391,11 @@ final class BootstrapOrJoin {
         respondedAt.remove(peer);
         var error = String.join("; ", errors);
         if (connected.get())
-            peers.timedOut(
+            peers.onTimeout(
                     peer,
                     "connected, but " + error
                             + "; the peer is busy or paused, or does not accept this member's TLS settings");
-        else peers.unreachable(peer, error);
+        else peers.onUnreachable(peer, error);
         return null;
     }
 }

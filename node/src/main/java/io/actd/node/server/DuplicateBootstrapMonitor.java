@@ -115,7 +115,7 @@ final class DuplicateBootstrapMonitor {
                 .addKeyValue(
                         "local-history",
                         MemberIds.hex(member.disk().incarnation().id()))
-                .addKeyValue("remote-history", MemberIds.hex(described.cluster().historyId()))
+                .addKeyValue("remote-history", MemberIds.hex(described.cluster().incarnationId()))
                 .addKeyValue("remote-peer-url", from)
                 .log(
                         "this member has bootstrapped a cluster that exists already; it stops serving clients. If a new cluster was"

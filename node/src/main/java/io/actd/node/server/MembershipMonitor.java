@@ -1,7 +1,7 @@
 package io.actd.node.server;
 
 import io.actd.actors.bootstrap.ClusterDirectoryClient;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberRemovedException;
@@ -95,7 +95,7 @@ final class MembershipMonitor {
                 });
     }
 
-    private boolean isOfThisCluster(ClusterAnswer answer) {
+    private boolean isOfThisCluster(DescribeResponse answer) {
         return answer instanceof Described described && described.cluster().id() == identity.clusterId();
     }
 

@@ -3,7 +3,7 @@ package io.actd.node.server;
 import com.typesafe.config.Config;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.ClusterDirectoryClient;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.ExitReason;
@@ -81,7 +81,7 @@ public final class Node {
     private final DuplicateBootstrapMonitor secondBootstrap;
     private final NodeRestarter restart;
     /** The response to other members while the log is opened. */
-    private volatile ClusterAnswer starting = NotReady.INSTANCE;
+    private volatile DescribeResponse starting = NotReady.INSTANCE;
     /** Null if there is a log already, or nothing was begun yet. */
     private volatile @Nullable BootstrapOrJoin arrival;
 
@@ -351,14 +351,14 @@ public final class Node {
         if (disk != null) starting = new Starting(owner.clusterId(), disk.incarnation());
     }
 
-    private ClusterAnswer beforeMember() {
+    private DescribeResponse beforeMember() {
         var arriving = arrival;
         return arriving == null ? starting : arriving.answer();
     }
 
     private void run(MemberIdentity identity) throws StartupException {
         // Before the member begins: its reason is known before the actor system, which ends with it, has ended.
-        ready.thenAccept(member -> member.ended().thenAccept(end -> onEnded(end, member.failure())));
+        ready.thenAccept(member -> member.whenExited().thenAccept(end -> onEnded(end, member.failure())));
         system.tell(new Guardian.Begin(ComponentSettings.member(config, identity)));
         QuorumMonitor.start(system, () -> opened.getNow(null));
         MembershipMonitor.start(

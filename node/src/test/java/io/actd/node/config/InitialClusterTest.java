@@ -52,7 +52,7 @@ class InitialClusterTest {
         assertEquals(
                 MemberIds.initial(List.of("http://127.0.0.1:2"), "etcd-cluster"),
                 b.self().getID());
-        assertEquals(Start.FOUND, a.start());
+        assertEquals(Start.BOOTSTRAP, a.start());
     }
 
     @Test
@@ -178,7 +178,7 @@ class InitialClusterTest {
         assertEquals(
                 Start.FORCE_NEW_CLUSTER, MemberIdentity.restarted(config, 1, 2).start());
         assertEquals(
-                Start.FOUND,
+                Start.BOOTSTRAP,
                 MemberIdentity.restarted(NodeConfig.of(CommandLine.parse(FlagTable.load(), List.of())), 1, 2)
                         .start());
     }

@@ -193,7 +193,7 @@ class NodeMetricsTest {
         metrics.peers().reachable(11, false);
         assertTrue(text(metrics).contains("\nactd_cluster_peer_reachable{To=\"a\"} 1\n"));
         assertTrue(text(metrics).contains("\nactd_cluster_peer_reachable{To=\"b\"} 0\n"));
-        metrics.peers().peerGone(11);
+        metrics.peers().peerRemoved(11);
         metrics.peers().sendFailed(11);
         assertFalse(text(metrics).contains("actd_cluster_peer_reachable{To=\"b\"}"));
     }

@@ -9,8 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.actd.actors.bootstrap.ClusterDescription;
 import io.actd.actors.bootstrap.ClusterDirectoryClient;
 import io.actd.actors.bootstrap.JoinMessage;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
-import io.actd.actors.bootstrap.JoinMessage.ClusterQuestion;
+import io.actd.actors.bootstrap.JoinMessage.DescribeRequest;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
@@ -101,13 +101,13 @@ class BootstrapOrJoinTest {
     /** Another member, which accepts connections, and responds once it has a response. */
     private final class Peer {
         /** Completed by the first response. */
-        private volatile CompletableFuture<ClusterAnswer> response = new CompletableFuture<>();
+        private volatile CompletableFuture<DescribeResponse> response = new CompletableFuture<>();
 
         private final Semaphore requests = new Semaphore(0);
         private volatile boolean askedForPlace;
 
         Peer(String url) throws IOException {
-            var directory = Behaviors.<ClusterQuestion>receiveMessage(question -> {
+            var directory = Behaviors.<DescribeRequest>receiveMessage(question -> {
                 response.thenAccept(question.replyTo()::tell);
                 askedForPlace |= question.replacement() != 0;
                 requests.release();
@@ -120,7 +120,7 @@ class BootstrapOrJoinTest {
                             ClusterDirectoryClient.responder(kit.spawn(directory), kit.system()));
         }
 
-        void respond(ClusterAnswer answer) {
+        void respond(DescribeResponse answer) {
             if (!response.complete(answer)) response = CompletableFuture.completedFuture(answer);
         }
 
@@ -149,7 +149,7 @@ class BootstrapOrJoinTest {
         var restored = new Peer(running);
         var old = new Peer(third);
         var arrival = arrival("a=" + running + ",c=" + third, "new");
-        long idOfTheFlags = ((JoinMessage.Founder) arrival.answer()).clusterId();
+        long idOfTheFlags = ((JoinMessage.Bootstrapping) arrival.answer()).clusterId();
         var members = described(0xaa, Map.of()).cluster().members();
         var backup = new ClusterDescription(idOfTheFlags, "", members, Incarnation.forced(0xaa, 0), Map.of());
         restored.respond(new Described(backup, false, false, false, 0));

@@ -23,7 +23,7 @@ public final class MemberSettings {
         return new MemberConfig(
                 self,
                 CLUSTER_ID,
-                MemberConfig.Start.FOUND,
+                MemberConfig.Start.BOOTSTRAP,
                 initial,
                 dataDir,
                 dataDir.resolve("member").resolve("wal"),

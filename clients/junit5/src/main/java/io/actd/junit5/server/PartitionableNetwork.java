@@ -22,18 +22,18 @@ final class PartitionableNetwork {
     private PeerListener inward(PeerListener listener) {
         return new PeerListener() {
             @Override
-            public void received(PeerMessage message) {
-                if (!cut) listener.received(message);
+            public void onMessage(PeerMessage message) {
+                if (!cut) listener.onMessage(message);
             }
 
             @Override
-            public void lost(long peer) {
-                listener.lost(peer);
+            public void onUnreachable(long peer) {
+                listener.onUnreachable(peer);
             }
 
             @Override
-            public void unsent(PeerMessage message) {
-                listener.unsent(message);
+            public void onUnsent(PeerMessage message) {
+                listener.onUnsent(message);
             }
         };
     }

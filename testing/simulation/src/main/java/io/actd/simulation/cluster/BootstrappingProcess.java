@@ -1,10 +1,10 @@
 package io.actd.simulation.cluster;
 
 import io.actd.actors.bootstrap.BootstrapProtocol;
-import io.actd.actors.bootstrap.ClusterDescription.Standing;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.ClusterDescription.DiskStatus;
+import io.actd.actors.bootstrap.JoinMessage.Bootstrapping;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.bootstrap.JoinMessage.Described;
-import io.actd.actors.bootstrap.JoinMessage.Founder;
 import io.actd.actors.bootstrap.JoinMessage.NotReady;
 import io.actd.actors.bootstrap.JoinMessage.Starting;
 import io.actd.actors.member.MemberConfig;
@@ -76,8 +76,8 @@ final class BootstrappingProcess {
     }
 
     /** The answer to other members. */
-    ClusterAnswer answer() {
-        return isFounder() ? founding.answer() : NotReady.INSTANCE;
+    DescribeResponse answer() {
+        return isFounder() ? founding.response() : NotReady.INSTANCE;
     }
 
     private boolean isFounder() {
@@ -86,10 +86,10 @@ final class BootstrappingProcess {
     }
 
     void ask() {
-        if (isFounder() && founding.isFounded()) {
+        if (isFounder() && founding.isBootstrapped()) {
             over = true;
             // A real founder passes the wall-clock time; here all founders use the same constant.
-            arrived.accept(flags, founding.history(1));
+            arrived.accept(flags, founding.incarnation(1));
         }
         if (over) return;
         for (var other : others.all()) if (other != self && asked.add(other)) ask(other);
@@ -108,15 +108,15 @@ final class BootstrappingProcess {
         });
     }
 
-    private void hear(int round, ClusterAnswer answer) {
+    private void hear(int round, DescribeResponse answer) {
         if (over) return;
         switch (answer) {
             case NotReady notReady -> {}
             case Starting starting -> {}
-            case Founder other -> founding.heard(round, other);
+            case Bootstrapping other -> founding.onResponse(round, other);
             case Described described -> {
-                founding.heardOfFounded(described.cluster().history().initialDisks());
-                if (!founding.isFounded() || !isFounder()) join(described);
+                founding.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
+                if (!founding.isBootstrapped() || !isFounder()) join(described);
             }
         }
     }
@@ -128,14 +128,14 @@ final class BootstrappingProcess {
                 .filter(member -> member.getPeerURLsList().equals(urls))
                 .findFirst();
         if (own.isEmpty()) return;
-        var standing = running.standing(own.get(), disk.disk());
-        switch (takesAnyDisk && standing == Standing.ANOTHER ? Standing.ITS_OWN : standing) {
-            case ITS_OWN, ITS_FIRST -> {
+        var standing = running.diskStatus(own.get(), disk.disk());
+        switch (takesAnyDisk && standing == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : standing) {
+            case REGISTERED, FIRST -> {
                 over = true;
                 var its = Machine.joining(flags, own.get().getID(), running.members());
-                arrived.accept(its, running.history());
+                arrived.accept(its, running.incarnation());
             }
-            case AWAITED, ANOTHER -> {
+            case AWAITING_REGISTRATION, MISMATCH -> {
                 over = described.replacementRemoved();
                 seat = own.get().getID();
                 if (over) beginAnew.run();

@@ -3,7 +3,7 @@ package io.actd.simulation.cluster;
 import io.actd.actors.api.MemberMetrics;
 import io.actd.actors.bootstrap.ClusterDirectory;
 import io.actd.actors.bootstrap.JoinMessage;
-import io.actd.actors.bootstrap.JoinMessage.ClusterAnswer;
+import io.actd.actors.bootstrap.JoinMessage.DescribeResponse;
 import io.actd.actors.member.Member;
 import io.actd.actors.member.MemberApi;
 import io.actd.actors.member.MemberConfig;
@@ -357,18 +357,18 @@ public final class Machine {
     }
 
     /** The answer that the member gives at its peer port to a question about the cluster. */
-    public ClusterAnswer describe(long about) {
+    public DescribeResponse describe(long about) {
         return describe(about, 0);
     }
 
     /** @param replacement the new disk of a member that lost its disk, 0 for none */
-    ClusterAnswer describe(long about, long replacement) {
+    DescribeResponse describe(long about, long replacement) {
         var now = life;
         if (now == null) return JoinMessage.NotReady.INSTANCE;
         var member = now.opened.getNow(null);
         if (member == null) return now.arriving == null ? JoinMessage.NotReady.INSTANCE : now.arriving.answer();
-        if (replacement != 0) now.process.soon("api", () -> ClusterDirectory.giveSeat(member, about, replacement));
-        return ClusterDirectory.answer(member, api(), about, replacement, 0);
+        if (replacement != 0) now.process.soon("api", () -> ClusterDirectory.registerDisk(member, about, replacement));
+        return ClusterDirectory.response(member, api(), about, replacement, 0);
     }
 
     /** From the next start on its clock runs at this rate. */
@@ -393,15 +393,15 @@ public final class Machine {
                 before.heartbeat(),
                 before.electionTimeout(),
                 before.preVote(),
-                before.headStart(),
+                before.initialTickAdvance(),
                 before.snapshotCount(),
                 before.catchupEntries(),
                 before.quotaBytes(),
                 before.diskReserveBytes(),
                 before.maxRequestBytes(),
                 before.watchProgressInterval(),
-                before.leaseCheckpoints(),
-                before.compactionBatchRows(),
+                before.leaseCheckpointInterval(),
+                before.compactionBatchLimit(),
                 before.compactionPause(),
                 before.autoCompaction(),
                 before.reconfiguration(),

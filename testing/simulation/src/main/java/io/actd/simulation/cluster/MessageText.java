@@ -18,13 +18,13 @@ final class MessageText {
                     case PeerMessage.SnapshotAck ack -> mix(102, ack.nextSeq(), ack.complete() ? 1 : 0);
                     case PeerMessage.Alive alive -> 103;
                     case PeerMessage.Leaving leaving -> 106;
-                    case PeerMessage.StoreCheck check -> mix(108, check.hashCode(), 0);
-                    case PeerMessage.Repeated repeated -> mix(109, digest(repeated.proposal()), 0);
-                    case PeerMessage.Refused refused ->
+                    case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
+                    case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
+                    case PeerMessage.ProposalsRejected refused ->
                         mix(107, refused.term(), refused.requestIds().size());
-                    case PeerMessage.LeaderQuestion question ->
-                        mix(104, question.questionId(), question.kind().name().hashCode());
-                    case PeerMessage.LeaderAnswer answer -> mix(105, answer.questionId(), 0);
+                    case PeerMessage.LeaderRequest question ->
+                        mix(104, question.requestId(), question.kind().name().hashCode());
+                    case PeerMessage.LeaderResponse answer -> mix(105, answer.requestId(), 0);
                 };
         return mix(message.from(), message.to(), body);
     }
@@ -72,12 +72,12 @@ final class MessageText {
                         "SnapshotAck #" + ack.nextSeq() + (ack.complete() ? " complete" : "") + ack.failure();
                     case PeerMessage.Alive alive -> "Alive";
                     case PeerMessage.Leaving leaving -> "Leaving";
-                    case PeerMessage.StoreCheck check -> check.toString();
-                    case PeerMessage.Repeated repeated -> "again " + of(repeated.proposal());
-                    case PeerMessage.Refused refused ->
+                    case PeerMessage.CorruptionCheck check -> check.toString();
+                    case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
+                    case PeerMessage.ProposalsRejected refused ->
                         "Refused " + refused.requestIds().size();
-                    case PeerMessage.LeaderQuestion question -> "LeaderQuestion " + question.kind();
-                    case PeerMessage.LeaderAnswer answer -> "LeaderAnswer " + answer.refusal();
+                    case PeerMessage.LeaderRequest question -> "LeaderQuestion " + question.kind();
+                    case PeerMessage.LeaderResponse answer -> "LeaderAnswer " + answer.error();
                 };
     }
 

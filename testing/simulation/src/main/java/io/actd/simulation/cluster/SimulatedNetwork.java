@@ -201,6 +201,6 @@ public final class SimulatedNetwork {
         var trace = queue.trace();
         trace.mix(MessageText.digest(message));
         if (trace.isRead()) trace.note(queue.now(), endpoint.process.name(), MessageText.of(message));
-        endpoint.process.soon("peer", () -> endpoint.listener.received(message));
+        endpoint.process.soon("peer", () -> endpoint.listener.onMessage(message));
     }
 }

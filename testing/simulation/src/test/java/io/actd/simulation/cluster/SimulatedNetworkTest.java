@@ -32,12 +32,12 @@ class SimulatedNetworkTest {
     private PeerTransport open(long id) {
         return network.open(new VirtualProcess("m" + id, queue, 1), id, new PeerListener() {
             @Override
-            public void received(PeerMessage message) {
+            public void onMessage(PeerMessage message) {
                 arrivedFrom.add(message.from());
             }
 
             @Override
-            public void lost(long peer) {}
+            public void onUnreachable(long peer) {}
         });
     }
 
