@@ -130,7 +130,7 @@ public final class LeaseClient {
             if (answer instanceof CallResult.Ok ok && ok.response() instanceof LeaseGrantResponse response) {
                 var key = "lease/" + number + "." + granted;
                 var lease = new LeaseResponseChecker(id, key, response.getTTL(), around.limits(), call, end);
-                around.recorder().mayExpire(id);
+                around.recorder().recordExpirable(id);
                 held = lease;
                 renewalsLeft = random.nextInt(MOST_RENEWALS + 1);
                 attach(lease);

@@ -93,7 +93,7 @@ public final class Recorder {
         leases.add(story);
     }
 
-    void mayExpire(long leaseId) {
+    void recordExpirable(long leaseId) {
         mayExpire.add(leaseId);
     }
 

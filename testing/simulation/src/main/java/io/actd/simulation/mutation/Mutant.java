@@ -77,7 +77,7 @@ record Mutant(
                 name,
                 head.getOrDefault("Scenario", ""),
                 head.getOrDefault("What", ""),
-                Environment.valueOf(head.getOrDefault("World", "CLUSTER")),
+                Environment.valueOf(head.getOrDefault("Environment", "CLUSTER")),
                 Integer.parseInt(head.getOrDefault("Members", "3")),
                 head.getOrDefault("Played", ""),
                 hunks(lines.subList(at, lines.size())));

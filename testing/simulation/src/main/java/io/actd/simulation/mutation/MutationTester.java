@@ -42,7 +42,7 @@ final class MutationTester {
         }
     }
 
-    static final Path MUTANTS = Path.of("simulation", "mutants");
+    static final Path MUTANTS = Path.of("testing", "simulation", "mutants");
 
     private static final String HEAD = """
             | bug | source | what goes wrong | caught by | seeds needed |
@@ -82,7 +82,7 @@ final class MutationTester {
         private long seeds = 100_000;
 
         @Option(
-                names = "--patience",
+                names = "--timeout",
                 paramLabel = "SECONDS",
                 description = "the timeout for each bug (default: ${DEFAULT-VALUE})")
         private long timeoutSeconds = 240;
@@ -94,7 +94,7 @@ final class MutationTester {
         public Integer call() {
             var root = Path.of("").toAbsolutePath();
             var museum = new MutationTester(
-                    root, root.resolve("simulation/target/museum"), Duration.ofSeconds(timeoutSeconds));
+                    root, root.resolve("testing/simulation/target/mutants"), Duration.ofSeconds(timeoutSeconds));
             System.out.println(HEAD);
             boolean allCaught = true;
             for (var mutant : Mutant.all(root.resolve(MUTANTS))) {

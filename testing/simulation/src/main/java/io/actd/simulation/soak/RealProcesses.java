@@ -27,16 +27,16 @@ final class RealProcesses {
 
     /** Every test of every module except {@code multi-jvm-tests}, whose stories would take hours at this scale. */
     private static final String IN_FULL = """
-            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dleft.to.soak=nothing -Dactd.windows=10000 \
-            -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dstories.scale=8 -Djoin.rounds=50""";
+            mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
+            -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The plug-ins for Pekko once more, with the newest Pekko and against etcd. */
     private static final String PLUG_INS = """
-            mvn -B -Dfast -pl pekko-persistence -am verify -Dleft.to.soak=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
+            mvn -B -Dfast -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
 
     private static final String STORIES = """
-            mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dleft.to.soak=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
+            mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The stories in which the storage engine matters. */

@@ -52,10 +52,10 @@ record Round(long seed, List<String> stories, int scale) {
                 "-Dsurefire.failIfNoSpecifiedTests=false",
                 "-Dfailsafe.failIfNoSpecifiedTests=false",
                 "-Dit.test=" + tests,
-                "-Dleft.to.soak=nothing",
-                "-Dstories.seed=" + seed,
-                "-Dstories.scale=" + scale,
-                "-Dstories.grace=" + GRACE_MILLIS);
+                "-Dexcluded.tags=nothing",
+                "-Dfaults.seed=" + seed,
+                "-Dfaults.scale=" + scale,
+                "-Dfaults.grace=" + GRACE_MILLIS);
     }
 
     List<String> failover() {

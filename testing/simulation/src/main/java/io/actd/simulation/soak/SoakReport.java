@@ -41,7 +41,7 @@ final class SoakReport {
 
     /** @param project the project's directory */
     SoakReport(Path project) {
-        this.page = project.resolve("docs").resolve("proof.md");
+        this.page = project.resolve("docs/design/test-results.md");
     }
 
     /**

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that all mutants still fit the sources. {@code testing/soak} also simulates one of them, {@code testing/mutation-test} all. */
 class MutationTesterTest {
     private static final Path ROOT =
-            Path.of("").toAbsolutePath().resolveSibling(".").normalize();
+            Path.of("../..").toAbsolutePath().normalize();
 
     @TempDir
     Path scratch;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that all tests named in the track record exist. */
 class TrackRecordTest {
     private static final Path ROOT =
-            Path.of("").toAbsolutePath().resolveSibling(".").normalize();
+            Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*(?:Test|IT))(?:\\.(\\w+))?`");
 
     @Test

@@ -27,7 +27,7 @@ class RealProcessesTest {
     @BeforeEach
     void makeProject() throws IOException {
         module = project.resolve("multi-jvm-tests");
-        Files.createDirectories(project.resolve("docs"));
+        Files.createDirectories(project.resolve("docs/design"));
         Files.createDirectories(module.resolve("target"));
         Files.writeString(project.resolve("docs/design/test-results.md"), "| runs | 1 | 1 |\n");
         Files.writeString(module.resolve("target/counts"), "runs\t100\n");

@@ -59,14 +59,14 @@ class RoundsTest {
                 commands.get(0)
                         .containsAll(List.of(
                                 "-Dit.test=AIT,BIT",
-                                "-Dstories.seed=7",
-                                "-Dstories.scale=2",
-                                "-Dstories.grace=1000",
+                                "-Dfaults.seed=7",
+                                "-Dfaults.scale=2",
+                                "-Dfaults.grace=1000",
                                 "-Dkept.logs=" + Path.of("/logs").toAbsolutePath())),
                 commands.toString());
         assertEquals(List.of("multi-jvm-tests/failover", "--kills", "8", "--transfers", "0"), commands.get(1));
         assertTrue(
-                round.again("BIT").contains("-Dit.test=BIT -Dleft.to.soak=nothing -Dstories.seed=7 -Dstories.scale=2"),
+                round.again("BIT").contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
                 round.again("BIT"));
     }
 }

@@ -31,7 +31,7 @@ class SoakReportTest {
 
     @Test
     void run_addsItsNumbers_andNothingElseChanges() throws IOException {
-        Files.createDirectories(project.resolve("docs"));
+        Files.createDirectories(project.resolve("docs/design"));
         Files.writeString(project.resolve("docs/design/test-results.md"), PAGE.formatted("never"));
         new SoakReport(project).add(SoakReport.Environment.REAL_PROCESSES, Map.of("runs", 2L, "paused", 1L), "seed 9");
         var last = page().lines()
@@ -45,7 +45,7 @@ class SoakReportTest {
 
     @Test
     void pageOfTheProject_canBeAddedTo() throws IOException {
-        Files.createDirectories(project.resolve("docs"));
+        Files.createDirectories(project.resolve("docs/design"));
         Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
         var before = page();
         new SoakReport(project).add(SoakReport.Environment.SIMULATED, Map.of(SoakReport.RUNS, 0L), "none");

@@ -36,8 +36,8 @@ final class RevisionTimeline {
                 reached.add(new Reached(operation.returnNanos(), Operation.revision(answer.response())));
         }
         for (History.Watch watch : history.watches()) {
-            for (History.Answer answer : watch.answers()) {
-                reached.add(new Reached(answer.nanos(), answer.shownRevision()));
+            for (History.Answer timed : watch.answers()) {
+                reached.add(new Reached(timed.nanos(), timed.shownRevision()));
             }
         }
         return new RevisionTimeline(reached);

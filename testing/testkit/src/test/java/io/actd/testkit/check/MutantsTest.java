@@ -80,7 +80,7 @@ class MutantsTest {
 
     /** False answers that no order explains, even without revisions. Each is in one window of many. */
     @ParameterizedTest
-    @EnumSource(names = {"CHANGE_READ_ANSWER", "TELL_THE_OTHER_BRANCH"})
+    @EnumSource(names = {"CHANGE_READ_RESPONSE", "REPORT_WRONG_BRANCH"})
     void mutatedLongHistory_isFoundByTheSearch(Mutation mutation) {
         int wrong = 0;
         for (long seed = 0; seed < SEARCHES; seed++) {
