@@ -44,7 +44,7 @@ class AccessIT {
 
     private ExternalCommand.Result etcdctl(List<String> endpoints, String certificate, String... words) {
         var all = new ArrayList<>(List.of(
-                Etcd.program("etcdctl"),
+                Etcd.binary("etcdctl"),
                 "--endpoints=" + String.join(",", endpoints),
                 "--cacert=" + directory.resolve("ca.crt"),
                 "--cert=" + directory.resolve(certificate + ".crt"),

@@ -67,7 +67,7 @@ class ActdClusterIT {
 
         launch(
                 "watch.log",
-                Etcd.program("etcdctl"),
+                Etcd.binary("etcdctl"),
                 "--endpoints",
                 String.join(",", all),
                 "watch",
@@ -163,7 +163,7 @@ class ActdClusterIT {
 
     private static ExternalCommand.Result etcdctl(List<String> endpoints, String... words) {
         List<String> line =
-                new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", String.join(",", endpoints)));
+                new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", String.join(",", endpoints)));
         line.addAll(List.of(words));
         return ExternalCommand.run(line, Map.of(), "");
     }

@@ -469,7 +469,7 @@ class ClusterIT {
     }
 
     private static ExternalCommand.Result etcdctl(String endpoints, String... command) {
-        List<String> words = new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", endpoints));
+        List<String> words = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", endpoints));
         words.addAll(List.of(command));
         return ExternalCommand.run(words, Map.of(), "");
     }

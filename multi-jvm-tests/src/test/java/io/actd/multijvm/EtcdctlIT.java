@@ -240,7 +240,7 @@ class EtcdctlIT {
     }
 
     private static List<String> words(ServerProcess of, String... command) {
-        List<String> words = new ArrayList<>(List.of(Etcd.program("etcdctl"), "--endpoints", of.endpoint()));
+        List<String> words = new ArrayList<>(List.of(Etcd.binary("etcdctl"), "--endpoints", of.endpoint()));
         words.addAll(List.of(command));
         return words;
     }

@@ -69,7 +69,7 @@ class MigrationIT {
     }
 
     private static String ctl(ServerProcess member, String... words) {
-        return run(Etcd.program("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
+        return run(Etcd.binary("etcdctl"), Map.of("ETCDCTL_ENDPOINTS", member.endpoint()), words);
     }
 
     private static String actdutl(Object... words) {
@@ -164,7 +164,7 @@ class MigrationIT {
         var file = servers.newDirectory().resolve("snapshot.db");
         ctl(member, "snapshot", "save", file.toString());
         assertEquals(
-                run(Etcd.program("etcdutl"), Map.of(), "snapshot", "status", file.toString()),
+                run(Etcd.binary("etcdutl"), Map.of(), "snapshot", "status", file.toString()),
                 actdutl("snapshot", "status", file));
         return file;
     }
@@ -200,7 +200,7 @@ class MigrationIT {
 
         var etcd = servers.configureCluster(ServerUnderTest.ETCD, 1).getFirst();
         run(
-                Etcd.program("etcdutl"),
+                Etcd.binary("etcdutl"),
                 Map.of(),
                 restore(snapshot(members.getFirst()), etcd).toArray(String[]::new));
         assertEquals(before, Contents.of(servers.launch(etcd).awaitReady()));

@@ -95,7 +95,7 @@ class TlsIT {
     private ExternalCommand.Result etcdctl(int port, String certificate) {
         return ExternalCommand.run(
                 List.of(
-                        Etcd.program("etcdctl"),
+                        Etcd.binary("etcdctl"),
                         "--endpoints=" + SecureCluster.url(port),
                         "--cacert=" + directory.resolve("ca.crt"),
                         "--cert=" + directory.resolve(certificate + ".crt"),

@@ -77,7 +77,7 @@ class TcpNetworkTest {
     void onlyOneSideCanDial_messagesFlowBothWays() throws Exception {
         var proxy = connectThroughProxy();
         one.lost.clear();
-        proxy.cut();
+        proxy.disconnect();
         one.await(() -> one.lost.contains(2L));
         assertBothDirections(one, two);
     }
@@ -122,7 +122,7 @@ class TcpNetworkTest {
     /** The old connections stay open, as they do when a pod vanishes. */
     @Test
     void peerReturnsAtANewAddress_itsConnectionsReplaceTheSilentOnes() throws Exception {
-        connectThroughProxy().mute();
+        connectThroughProxy().pause();
         var moved = start(2, freeUrl());
         moved.setPeer(1, one.url);
         assertBothDirections(moved, one);
@@ -162,14 +162,14 @@ class TcpNetworkTest {
     void peerDoesNotRead_memoryIsBoundedAndOrderKept() throws Exception {
         var proxy = connectThroughProxy();
         one.unsent.clear();
-        proxy.mute();
+        proxy.pause();
         var append = SampleMessages.hugeAppend(1 << 20);
         for (int i = 0; i < 100; i++) one.transport.send(append);
         for (int i = 0; i < 2000; i++) one.transport.send(heartbeat(1, 2, i));
         one.await(() -> one.unsent.contains(heartbeat(1, 2, 1999)));
         assertTrue(one.unsent.contains(append));
         assertTrue(one.toPeers.usedBytes() <= one.toPeers.limitBytes() / 2 + (64 << 10));
-        proxy.unmute();
+        proxy.resume();
         var first = two.receive();
         while (first.equals(append)) first = two.receive();
         assertEquals(heartbeat(1, 2, 0), first);
@@ -180,9 +180,9 @@ class TcpNetworkTest {
     void connectionIsSilent_isClosedAndDialedAgain() throws Exception {
         var proxy = connectThroughProxy();
         one.lost.clear();
-        proxy.mute();
+        proxy.pause();
         one.await(() -> one.lost.contains(2L));
-        proxy.unmute();
+        proxy.resume();
         assertBothDirections(one, two);
     }
 

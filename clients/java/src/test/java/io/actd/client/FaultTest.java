@@ -80,13 +80,13 @@ class FaultTest extends ServerTest {
             try (var client = Store.connect(settings)) {
                 client.put("c", "1");
                 var used = client.calls().endpoints().current().url.equals(cable.url()) ? cable : spare;
-                used.mute();
+                used.pause();
                 var pending = client.async().put("c", "2").toCompletableFuture();
                 assertEquals(1, client.get("c").orElseThrow().asLong());
                 client.put("d", "3"); // goes to the other endpoint at once
                 var failure = assertThrows(Exception.class, () -> pending.get(20, TimeUnit.SECONDS));
                 assertEquals(OutcomeUnknownException.class, failure.getCause().getClass());
-                used.unmute();
+                used.resume();
             }
         }
     }
@@ -96,9 +96,9 @@ class FaultTest extends ServerTest {
         try (var cable = new TcpProxy(server.url());
                 var client = Store.connect(Settings.of(cable.url()).withTimeout(Duration.ofSeconds(3)))) {
             client.put("e", "1");
-            cable.refuse();
+            cable.rejectConnections();
             assertThrows(StoreException.class, () -> client.get("e"));
-            cable.allow();
+            cable.acceptConnections();
             assertEquals(1, client.get("e").orElseThrow().asLong());
         }
     }
@@ -124,13 +124,13 @@ class FaultTest extends ServerTest {
                 LockSupport.parkNanos(1_000_000);
             }
             assertTrue(states.isEmpty());
-            cable.mute();
+            cable.pause();
             assertEquals(State.IN_DOUBT, states.poll(10, TimeUnit.SECONDS));
             assertEquals(State.LOST, states.poll(10, TimeUnit.SECONDS));
             assertTrue(left.isEmpty());
             assertTrue(store.get("f").isPresent(), "somebody else could have begun already");
             while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
-            cable.unmute();
+            cable.resume();
         }
     }
 

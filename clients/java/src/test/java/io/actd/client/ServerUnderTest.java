@@ -40,7 +40,7 @@ public enum ServerUnderTest {
     /** Starts a process, also for actd, without waiting. */
     ExternalMember launch(Map<String, String> flags, Path logFile) {
         var command = new ArrayList<String>();
-        command.add(this == ACTD ? System.getProperty("actd.command", "../../bin/actd") : Etcd.program("etcd"));
+        command.add(this == ACTD ? System.getProperty("actd.command", "../../bin/actd") : Etcd.binary("etcd"));
         command.addAll(MemberFlags.arguments(flags));
         return new ExternalMember(command, Map.of(), logFile);
     }

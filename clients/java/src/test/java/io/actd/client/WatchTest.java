@@ -71,7 +71,7 @@ class WatchTest extends ServerTest {
                 var watch = client.watch(prefix("a/"), notes)) {
             for (int i = 0; i < 200; i++) {
                 store.put("a/x", "" + i);
-                if (i % 40 == 20) cable.cut();
+                if (i % 40 == 20) cable.disconnect();
             }
             store.delete("a/x");
             var told = new ArrayList<String>();
@@ -95,12 +95,12 @@ class WatchTest extends ServerTest {
                 var watch = client.watch(prefix("b/"), notes)) {
             store.put("b/1", "1");
             assertEquals("b/1=1", notes.next());
-            cable.refuse();
+            cable.rejectConnections();
             assertEquals("interrupted", notes.next());
             store.put("b/2", "2");
             store.delete("b/1");
             store.compact(store.put("b/3", "3"));
-            cable.allow();
+            cable.acceptConnections();
             assertEquals("resumed", notes.next());
             assertEquals("copy of 2", notes.next());
             store.put("b/4", "4");
@@ -122,14 +122,14 @@ class WatchTest extends ServerTest {
                 assertEquals("f/1=" + i, notes.next());
             }
             for (var next : List.of(empty, other)) {
-                cable.refuse();
+                cable.rejectConnections();
                 assertEquals("interrupted", notes.next());
                 try (var direct = Store.connect(next.url())) {
                     // The second store is another cluster, and its revision is higher than that of the first.
                     for (int i = 0; i < (next == other ? 20 : 1); i++) direct.put("f/2", "old");
                 }
-                cable.plugInto(next.url());
-                cable.allow();
+                cable.redirectTo(next.url());
+                cable.acceptConnections();
                 assertEquals("copy of 1", notes.next());
                 assertEquals("resumed", notes.next());
                 client.put("f/3", "new");

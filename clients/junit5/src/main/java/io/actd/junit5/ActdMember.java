@@ -59,8 +59,8 @@ public final class ActdMember {
     synchronized void start() {
         ending.join();
         var started = servers.start(flags);
-        clients.plugInto(started.url());
-        clients.allow();
+        clients.redirectTo(started.url());
+        clients.acceptConnections();
         server = started;
         cutOff = false;
     }
@@ -71,8 +71,8 @@ public final class ActdMember {
         if (killed == null) return;
         server = null;
         killed.cutOff(true);
-        unchecked(clients::refuse);
-        clients.unmute();
+        unchecked(clients::rejectConnections);
+        clients.resume();
         ending = CompletableFuture.runAsync(
                 killed::close, task -> Thread.ofPlatform().name("actd-kill").start(task));
     }
@@ -89,7 +89,7 @@ public final class ActdMember {
     /** Freezes the member: connections stay open, but it answers nothing. */
     public synchronized void pause() {
         cutOff();
-        clients.mute();
+        clients.pause();
     }
 
     /** Continues after {@link #pause}. The member now gets the requests that clients have sent meanwhile. */
@@ -107,7 +107,7 @@ public final class ActdMember {
     public synchronized void heal() {
         cutOff = false;
         if (server != null) server.cutOff(false);
-        clients.unmute();
+        clients.resume();
     }
 
     synchronized void advanceClock(Duration time) {

@@ -101,17 +101,17 @@ class ClusterJoinIT {
                 await(() -> members(system) == 1);
                 var own = store.get(id).orElseThrow().value();
 
-                cable.mute();
+                cable.pause();
                 await(() -> !shown.getAsBoolean());
                 store.delete(id); // as a leaving node does that sees no others
-                cable.unmute();
+                cable.resume();
                 await(shown);
                 assertEquals(own, store.get(id).orElseThrow().value());
 
-                cable.mute();
+                cable.pause();
                 await(() -> !shown.getAsBoolean());
                 store.put(id, "another");
-                cable.unmute();
+                cable.resume();
                 system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
                 assertEquals(
                         new JoinTask.AnotherCluster("cut"),
@@ -144,7 +144,7 @@ class ClusterJoinIT {
     @Tag("soak")
     void while_the_store_is_away_a_new_node_waits_and_lookups_fail(ActdCluster cluster) throws Exception {
         try (var cable = new TcpProxy(cluster.endpoints())) {
-            cable.refuse();
+            cable.rejectConnections();
             var system = TestActorSystems.start(cable.url(), "actd.join.name = away, pekko.discovery.method = actd");
             try {
                 var joined = ClusterJoin.cluster(system).toCompletableFuture();
@@ -153,7 +153,7 @@ class ClusterJoinIT {
                 var lookup = Discovery.get(system).discovery().lookup("away", Duration.ofSeconds(30));
                 assertThrows(ExecutionException.class, lookup.toCompletableFuture()::get);
                 assertFalse(joined.isDone());
-                cable.allow();
+                cable.acceptConnections();
                 CompletableFuture.allOf(joined, registered).get(60, TimeUnit.SECONDS);
             } finally {
                 end(List.of(system));

@@ -160,11 +160,11 @@ class LeaseIT {
             assertEquals(null, lost.poll(7, TimeUnit.SECONDS), "within more than a session's time");
             assertFalse(done(lease(two, "kept", "another").acquire()));
 
-            cable.mute();
+            cable.pause();
             acquireSoon(lease(two, "kept", "another"));
             assertFalse(lease.checkLease());
             assertTrue(lost.poll(30, TimeUnit.SECONDS).isPresent());
-            cable.unmute();
+            cable.resume();
         }
     }
 

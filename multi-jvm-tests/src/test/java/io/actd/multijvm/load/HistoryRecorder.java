@@ -58,7 +58,7 @@ public final class HistoryRecorder {
     /** Records an answer that has just come. */
     void answered(int client, String server, Message request, long begin, Message response) {
         long end = System.nanoTime();
-        add(new Operation(client, server, request, begin, end, new Operation.Answered(response)));
+        add(new Operation(client, server, request, begin, end, new Operation.Success(response)));
     }
 
     /** Records a failure that has just come, and returns whether it is a refusal. */
@@ -66,7 +66,7 @@ public final class HistoryRecorder {
         String why = Optional.ofNullable(status.getDescription()).orElse("");
         boolean refused = REFUSALS.contains(status.getCode()) || REFUSED_FOR_NOW.contains(why);
         if (refused) {
-            add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Refused(why)));
+            add(new Operation(client, server, request, begin, System.nanoTime(), new Operation.Failure(why)));
         } else if (!(request instanceof RangeRequest)) { // a read without an answer proves nothing
             add(new Operation(client, server, request, begin, Long.MAX_VALUE, new Operation.Unknown()));
         }
@@ -75,7 +75,7 @@ public final class HistoryRecorder {
 
     private synchronized void add(Operation operation) {
         operations.add(operation);
-        if (operation.outcome() instanceof Operation.Answered && isWrite(operation)) {
+        if (operation.outcome() instanceof Operation.Success && isWrite(operation)) {
             writesDone.add(System.nanoTime());
             if (operation.callNanos() >= markNanos) {
                 writesSinceMark++;
@@ -93,8 +93,8 @@ public final class HistoryRecorder {
         return operations.stream()
                 .filter(operation -> operation.request() instanceof CompactionRequest)
                 .filter(operation -> switch (operation.outcome()) {
-                    case Operation.Answered answered -> true;
-                    case Operation.Refused refused -> refused.why().equals(EtcdError.COMPACTED.text());
+                    case Operation.Success answered -> true;
+                    case Operation.Failure refused -> refused.reason().equals(EtcdError.COMPACTED.text());
                     case Operation.Unknown unknown -> false;
                 })
                 .mapToLong(operation -> ((CompactionRequest) operation.request()).getRevision())
@@ -154,8 +154,8 @@ public final class HistoryRecorder {
     public synchronized long lastRevision() {
         return operations.stream()
                 .map(Operation::outcome)
-                .filter(Operation.Answered.class::isInstance)
-                .mapToLong(outcome -> Operation.revision(((Operation.Answered) outcome).response()))
+                .filter(Operation.Success.class::isInstance)
+                .mapToLong(outcome -> Operation.revision(((Operation.Success) outcome).response()))
                 .max()
                 .orElse(1);
     }
@@ -175,7 +175,7 @@ public final class HistoryRecorder {
     synchronized double p99SinceMark() {
         double[] millis = ofThisStory().stream()
                 .filter(operation -> operation.callNanos() >= markNanos)
-                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .filter(operation -> operation.outcome() instanceof Operation.Success)
                 .filter(HistoryRecorder::isWrite)
                 .mapToDouble(operation -> (operation.returnNanos() - operation.callNanos()) / 1e6)
                 .sorted()

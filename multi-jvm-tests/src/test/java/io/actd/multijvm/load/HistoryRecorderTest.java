@@ -22,7 +22,7 @@ class HistoryRecorderTest {
         Status noSpace = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
         assertEquals(CallOutcome.REFUSED, failed(noSpace));
         assertEquals(
-                List.of(new Operation.Refused("etcdserver: mvcc: database space exceeded")),
+                List.of(new Operation.Failure("etcdserver: mvcc: database space exceeded")),
                 recording.operations().stream().map(Operation::outcome).toList());
         assertEquals(0, recording.writesSinceMark());
     }

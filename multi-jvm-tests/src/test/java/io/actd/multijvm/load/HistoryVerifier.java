@@ -49,7 +49,7 @@ public final class HistoryVerifier {
         if (ServerUnderTest.underTest() == ServerUnderTest.ACTD) {
             lateness.violations().forEach(violation -> problems.add(violation.toString()));
         }
-        this.changesOfLeader = lateness.changesOfLeader();
+        this.changesOfLeader = lateness.leaderChanges();
         this.compacted = load.recording().compacted();
         List<Operation> operations = load.recording().ofThisStory();
         long unknown = operations.stream()
@@ -65,7 +65,7 @@ public final class HistoryVerifier {
                                 compacted,
                                 load.recording().longestSilenceNanos(begin, load.endNanos()) / 1_000_000,
                                 load.leases().ended(),
-                                lateness.worstNanos() / 1_000_000,
+                                lateness.maxDelayNanos() / 1_000_000,
                                 (System.nanoTime() - load.endNanos()) / 1_000_000);
     }
 
@@ -112,7 +112,7 @@ public final class HistoryVerifier {
 
     /** All pairs at {@link #lastRevision}. */
     public List<KeyValue> pairs() {
-        return model.pairs(KeyRange.ZERO, KeyRange.ZERO, lastRevision());
+        return model.keyValues(KeyRange.ZERO, KeyRange.ZERO, lastRevision());
     }
 
     /** Every event since revision 2. */

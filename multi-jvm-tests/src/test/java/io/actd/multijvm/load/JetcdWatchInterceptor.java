@@ -33,7 +33,7 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
 
     /** The answers to one creation of the watch. */
     private static final class Part {
-        private final List<History.Answer> answers = new ArrayList<>();
+        private final List<History.TimedResponse> answers = new ArrayList<>();
         private long from; // start revision asked for; 0 before the request
         private long last; // revision of the last event; 0 if none came
     }
@@ -83,7 +83,7 @@ final class JetcdWatchInterceptor implements ClientInterceptor {
     private synchronized void answered(Part part, ByteString bytes) {
         try {
             WatchResponse answer = WatchResponse.parseFrom(bytes);
-            part.answers.add(new History.Answer(System.nanoTime(), answer));
+            part.answers.add(new History.TimedResponse(System.nanoTime(), answer));
             if (answer.getEventsCount() > 0) {
                 part.last =
                         answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision();

@@ -96,7 +96,7 @@ final class ResumingWatch {
         synchronized (attempts) {
             return attempts.stream()
                     .map(Attempt::part)
-                    .filter(part -> !part.answers().isEmpty())
+                    .filter(part -> !part.timedResponses().isEmpty())
                     .toList();
         }
     }
@@ -113,7 +113,7 @@ final class ResumingWatch {
     private final class Attempt extends ClientCall.Listener<WatchResponse> {
         private final long from;
         private final CountDownLatch over = new CountDownLatch(1);
-        private final List<History.Answer> answers = new ArrayList<>(); // guarded by itself
+        private final List<History.TimedResponse> answers = new ArrayList<>(); // guarded by itself
         private volatile boolean left; // answers after this are ignored
 
         Attempt(long from) {
@@ -147,7 +147,7 @@ final class ResumingWatch {
                 if (left) {
                     return;
                 }
-                answers.add(new History.Answer(System.nanoTime(), answer));
+                answers.add(new History.TimedResponse(System.nanoTime(), answer));
                 answer.getEventsList().forEach(onEvent);
                 if (answer.getEventsCount() > 0) {
                     lastRevision = answer.getEvents(answer.getEventsCount() - 1)

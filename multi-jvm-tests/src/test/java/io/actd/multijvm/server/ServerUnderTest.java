@@ -21,7 +21,7 @@ public enum ServerUnderTest {
         return switch (this) {
             case ACTD -> List.of(System.getProperty("actd.command", "../bin/actd"));
             case EARLIER_ACTD -> List.of(PreviousBuild.home() + "/bin/actd");
-            case ETCD -> List.of(Etcd.program("etcd"));
+            case ETCD -> List.of(Etcd.binary("etcd"));
         };
     }
 }

@@ -86,7 +86,7 @@ class EtcdLogTest {
 
     private void whileEtcdRuns(Scenario scenario) throws Exception {
         var etcd = new ProcessBuilder(
-                        Etcd.program("etcd"),
+                        Etcd.binary("etcd"),
                         "--name=n1",
                         "--data-dir=" + directory.resolve("data"),
                         "--listen-client-urls=" + clientUrl,
@@ -120,7 +120,7 @@ class EtcdLogTest {
     private List<String> etcdctl(String... arguments) throws Exception {
         var command = Stream.concat(
                         Stream.of(
-                                Etcd.program("etcdctl"),
+                                Etcd.binary("etcdctl"),
                                 "--endpoints=" + clientUrl,
                                 "--dial-timeout=20s",
                                 "--command-timeout=20s"),

@@ -10,7 +10,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
 import io.actd.simulation.client.Prober;
 import io.actd.simulation.client.Recorder;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.History;
 import io.actd.testkit.check.KeyRange;
@@ -20,34 +20,34 @@ import java.util.SplittableRandom;
 
 /** The checks after all faults: every member accepts a write, all members apply the same entries, and their hashes are equal. */
 final class FinalChecks {
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final List<Prober> probers = new ArrayList<>();
 
-    FinalChecks(Plan plan, List<Machine> machines, Recorder recorder, RunQueue queue, SplittableRandom random) {
-        this.machines = machines.stream().filter(Machine::isInService).toList();
-        for (var machine : this.machines) {
+    FinalChecks(Plan plan, List<Host> hosts, Recorder recorder, RunQueue queue, SplittableRandom random) {
+        this.hosts = hosts.stream().filter(Host::isInService).toList();
+        for (var host : this.hosts) {
             var put = PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("last"))
-                    .setValue(ByteString.copyFromUtf8("of " + machine.name()));
+                    .setValue(ByteString.copyFromUtf8("of " + host.name()));
             probers.add(
-                    new Prober(plan.clients().pairs() + 100, machine, put.build(), recorder, queue, random.split()));
+                    new Prober(plan.clients().kvClients() + 100, host, put.build(), recorder, queue, random.split()));
         }
     }
 
-    void begin() {
+    void start() {
         probers.forEach(Prober::start);
     }
 
     /** True once all writes have succeeded and all members have the same state. */
-    boolean isQuiet(long collectedRevision) {
+    boolean hasConverged(long collectedRevision) {
         if (!probers.stream().allMatch(Prober::succeeded)) return false;
         long applied = -1;
-        for (var machine : machines) {
-            var api = machine.api();
+        for (var host : hosts) {
+            var api = host.api();
             if (api == null) return false;
-            long its = api.state().appliedIndex();
-            if (applied != -1 && its != applied) return false;
-            applied = its;
+            long appliedIndex = api.state().appliedIndex();
+            if (applied != -1 && appliedIndex != applied) return false;
+            applied = appliedIndex;
             if (api.state().store().revision() != collectedRevision) return false;
         }
         return true;
@@ -55,52 +55,53 @@ final class FinalChecks {
 
     /** The differences between members at the end; empty if there are none. */
     List<String> verify(long collectedRevision) {
-        var wrong = new ArrayList<String>();
-        if (!isQuiet(collectedRevision)) {
-            wrong.add("LIVENESS long after everything healed: collected " + collectedRevision + ", " + states());
-            return wrong;
+        var violations = new ArrayList<String>();
+        if (!hasConverged(collectedRevision)) {
+            violations.add(
+                    "LIVENESS long after everything healed: collected " + collectedRevision + ", " + describeHosts());
+            return violations;
         }
         HashKVResponse first = null;
         List<Object> tables = null;
-        for (var machine : machines) {
-            var api = machine.api();
+        for (var host : hosts) {
+            var api = host.api();
             if (api == null) continue;
-            var its = List.<Object>of(
+            var hostTables = List.<Object>of(
                     api.state().leases().all(), api.state().members().all());
-            if (tables == null) tables = its;
-            else if (!its.equals(tables))
-                wrong.add("TABLES of " + machine.name() + " differ: " + its + " from " + tables);
-            wrong.addAll(leftByLeases(machine.name(), api.state()));
+            if (tables == null) tables = hostTables;
+            else if (!hostTables.equals(tables))
+                violations.add("TABLES of " + host.name() + " differ: " + hostTables + " from " + tables);
+            violations.addAll(orphanedLeaseKeys(host.name(), api.state()));
             var outcome = api.state().hashKv(HashKVRequest.getDefaultInstance());
             if (!(outcome instanceof Outcome.Success ok)) {
-                wrong.add("HASH refused by " + machine.name() + ": " + outcome);
+                violations.add("HASH refused by " + host.name() + ": " + outcome);
                 continue;
             }
             var hash = (HashKVResponse) ok.response();
             if (first == null) first = hash;
             else if (hash.getHash() != first.getHash() && hash.getCompactRevision() == first.getCompactRevision())
-                wrong.add("HASH of " + machine.name() + " differs: " + hash + " from " + first);
+                violations.add("HASH of " + host.name() + " differs: " + hash + " from " + first);
         }
-        return wrong;
+        return violations;
     }
 
     /** A pair lives no longer than its lease (spec L-4). */
-    private static List<String> leftByLeases(String name, StateMachine state) {
-        var everything = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
-        if (!(state.range(everything.build()) instanceof Outcome.Success ok)) return List.of();
+    private static List<String> orphanedLeaseKeys(String name, StateMachine state) {
+        var allKeys = RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO);
+        if (!(state.range(allKeys.build()) instanceof Outcome.Success ok)) return List.of();
         return ((RangeResponse) ok.response())
                 .getKvsList().stream()
-                        .filter(pair -> pair.getLease() != 0)
-                        .filter(pair -> state.leases().find(pair.getLease()) == null)
-                        .map(pair -> History.Rule.LEASE_LEAVES_NOTHING + " but at " + name + " " + pair)
+                        .filter(keyValue -> keyValue.getLease() != 0)
+                        .filter(keyValue -> state.leases().find(keyValue.getLease()) == null)
+                        .map(keyValue -> History.Rule.LEASE_LEAVES_NOTHING + " but at " + name + " " + keyValue)
                         .toList();
     }
 
-    private List<String> states() {
-        return machines.stream()
-                .map(machine -> {
-                    var api = machine.api();
-                    return machine.name() + " "
+    private List<String> describeHosts() {
+        return hosts.stream()
+                .map(host -> {
+                    var api = host.api();
+                    return host.name() + " "
                             + (api == null
                                     ? "does not serve"
                                     : api.status() + " applied " + api.state().appliedIndex() + " revision "

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Catches the log messages of members on this thread: all for the trace, and errors as the reason why a member ended. */
 final class LogCapture extends AppenderBase<ILoggingEvent> {
-    private static final ThreadLocal<@Nullable BiConsumer<Level, String>> READER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable BiConsumer<Level, String>> SINK = new ThreadLocal<>();
     private static final LoggerContext CONTEXT = install();
 
     private LogCapture() {}
@@ -21,30 +21,30 @@ final class LogCapture extends AppenderBase<ILoggingEvent> {
     private static LoggerContext install() {
         var context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        var tap = new LogCapture();
-        tap.setContext(context);
-        tap.start();
-        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(tap);
+        var appender = new LogCapture();
+        appender.setContext(context);
+        appender.start();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
         return context;
     }
 
-    /** From now on, {@code reader} gets the messages of this thread from that level on. */
-    static void read(Level from, BiConsumer<Level, String> reader) {
-        CONTEXT.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(from);
-        READER.set(reader);
+    /** From now on, {@code sink} gets the messages of this thread from that level on. */
+    static void start(Level minLevel, BiConsumer<Level, String> sink) {
+        CONTEXT.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(minLevel);
+        SINK.set(sink);
     }
 
     static void stopReading() {
-        READER.remove();
+        SINK.remove();
     }
 
     @Override
     protected void append(ILoggingEvent event) {
-        var reader = READER.get();
-        if (reader == null) return;
+        var sink = SINK.get();
+        if (sink == null) return;
         var text = event.getFormattedMessage();
         var throwable = event.getThrowableProxy();
-        reader.accept(event.getLevel(), throwable == null ? text : text + causes(throwable));
+        sink.accept(event.getLevel(), throwable == null ? text : text + causes(throwable));
     }
 
     private static String causes(IThrowableProxy throwable) {

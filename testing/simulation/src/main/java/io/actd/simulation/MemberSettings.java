@@ -11,7 +11,7 @@ import java.util.List;
 /** The configuration of simulated members: mostly the defaults, but with values that make rare events frequent. */
 public final class MemberSettings {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    static final Duration LEASE_CHECKPOINTS = Duration.ofSeconds(1);
+    static final Duration LEASE_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
     private static final long CLUSTER_ID = 0x48276a8f75b6a87L;
 
@@ -38,7 +38,7 @@ public final class MemberSettings {
                 0,
                 1_572_864,
                 Duration.ofSeconds(2),
-                LEASE_CHECKPOINTS,
+                LEASE_CHECKPOINT_INTERVAL,
                 10,
                 Duration.ofMillis(10),
                 MemberConfig.AutoCompaction.Off.INSTANCE,

@@ -19,11 +19,11 @@ import java.util.SplittableRandom;
  * @param spares number of machines that run no member at first
  * @param load how long clients and faults continue; then everything heals
  * @param clients number and behaviour of the clients
- * @param latenessNanos how late a thread may start, 0 for at once
+ * @param schedulingDelayNanos how late a thread may start, 0 for at once
  * @param snapshotCount applied entries between two snapshot marks
  * @param catchupEntries entries kept in memory for slow followers
- * @param minority faults of a few machines that stay for a while after all others have healed
- * @param flaw of all members, to test that the simulation notices it
+ * @param minorityFaults faults of a few machines that stay for a while after all others have healed
+ * @param injectedBug of all members, to test that the simulation notices it
  */
 public record Plan(
         long seed,
@@ -32,63 +32,71 @@ public record Plan(
         int spares,
         Duration load,
         Clients clients,
-        long latenessNanos,
+        long schedulingDelayNanos,
         long snapshotCount,
         long catchupEntries,
-        List<Fault> minority,
-        InjectedBug flaw,
+        List<Fault> minorityFaults,
+        InjectedBug injectedBug,
         List<Fault> faults) {
     /**
      * The clients of the cluster.
      *
-     * @param pairs number of clients that read and write pairs
+     * @param kvClients number of clients that read and write pairs
      * @param mix the requests of these clients
-     * @param leases number of clients that hold leases
-     * @param rights whether there is a user whose permission is granted and revoked again and again
-     * @param watches number of watching clients, with one to four ranges each; the first also records all changes
+     * @param leaseClients number of clients that hold leases
+     * @param permissionClient whether there is a user whose permission is granted and revoked again and again
+     * @param watchStreams number of watching clients, with one to four ranges each; the first also records all changes
      * @param thinkNanos longest time between an answer and the client's next request
      * @param pauseNanos longest pause after a burst of requests
      * @param compactEveryNanos longest time between two compactions
      */
     public record Clients(
-            int pairs,
+            int kvClients,
             Workload.Mix mix,
-            int leases,
-            boolean rights,
-            int watches,
+            int leaseClients,
+            boolean permissionClient,
+            int watchStreams,
             long thinkNanos,
             long pauseNanos,
             long compactEveryNanos) {
-        Clients withPairs(int fewer) {
-            return new Clients(fewer, mix, leases, rights, watches, thinkNanos, pauseNanos, compactEveryNanos);
+        Clients withKvClients(int count) {
+            return new Clients(
+                    count,
+                    mix,
+                    leaseClients,
+                    permissionClient,
+                    watchStreams,
+                    thinkNanos,
+                    pauseNanos,
+                    compactEveryNanos);
         }
     }
 
     private static final int WATCHES = 4;
     private static final long COMPACT_EVERY_NANOS = 4_000_000_000L;
-    private static final int MOST_MEMBERS = 5;
-    private static final long[] LATENESS = {0, 50_000, 2_000_000};
+    private static final int MAX_MEMBERS = 5;
+    private static final long[] SCHEDULING_DELAYS_NANOS = {0, 50_000, 2_000_000};
 
     public Plan {
-        minority = List.copyOf(minority);
+        minorityFaults = List.copyOf(minorityFaults);
         faults = List.copyOf(faults);
     }
 
     /** The plan of this seed, with a mix of faults. With one of 32 seeds, disks are put back to an earlier state. */
     public static Plan mixed(long seed, int members) {
-        var plan = mixedWithoutPutBack(seed, members);
+        var plan = mixedWithoutRollback(seed, members);
         if (members < 3 || Math.floorMod(seed, 32) != 7) return plan;
-        return plan.withFaults(FaultGenerator.disksPutBack(new SplittableRandom(seed), members, plan.load()));
+        return plan.withFaults(FaultGenerator.diskRollbacks(new SplittableRandom(seed), members, plan.load()));
     }
 
-    private static Plan mixedWithoutPutBack(long seed, int members) {
+    private static Plan mixedWithoutRollback(long seed, int members) {
         var random = new SplittableRandom(seed ^ 0x9e3779b97f4a7c15L);
         var load = Duration.ofSeconds(30 + random.nextInt(90));
-        boolean grows = members < MOST_MEMBERS && random.nextInt(8) == 0;
-        int spares = grows ? MOST_MEMBERS - members : random.nextInt(2);
+        boolean grows = members < MAX_MEMBERS && random.nextInt(8) == 0;
+        int spares = grows ? MAX_MEMBERS - members : random.nextInt(2);
         var clients = new Clients(
                 2 + random.nextInt(4),
-                Workload.Mix.USUAL,
+                Workload.Mix.MIXED,
                 random.nextInt(4),
                 Math.floorMod(seed, 4) == 1,
                 WATCHES,
@@ -102,7 +110,7 @@ public record Plan(
                         spares,
                         load,
                         clients,
-                        lateness(random),
+                        randomSchedulingDelayNanos(random),
                         10L << random.nextInt(7),
                         5L << random.nextInt(6),
                         List.of(),
@@ -120,8 +128,8 @@ public record Plan(
     }
 
     /** The lateness of threads on an idle, a busy or a very busy machine. */
-    public static long lateness(SplittableRandom random) {
-        return LATENESS[random.nextInt(LATENESS.length)];
+    public static long randomSchedulingDelayNanos(SplittableRandom random) {
+        return SCHEDULING_DELAYS_NANOS[random.nextInt(SCHEDULING_DELAYS_NANOS.length)];
     }
 
     /** The number of members in the cluster of a seed: 1, 3 or 5. */
@@ -133,52 +141,59 @@ public record Plan(
         };
     }
 
-    /** The part of this plan that {@code cut} leaves. */
-    public Plan cut(PlanSubset cut) {
-        var left = cut.faults().stream().map(faults::get).toList();
-        return with(cut.draw(), cut.load(), clients.withPairs(cut.clients()), minority, flaw, left);
+    /** The part of this plan that {@code subset} leaves. */
+    public Plan subset(PlanSubset subset) {
+        var remaining = subset.faults().stream().map(faults::get).toList();
+        return with(
+                subset.runSeed(),
+                subset.load(),
+                clients.withKvClients(subset.clients()),
+                minorityFaults,
+                injectedBug,
+                remaining);
     }
 
     /** The same plan with only these faults, and no minority. */
-    public Plan withFaults(List<Fault> some) {
-        return with(seed, load, clients, List.of(), flaw, some);
+    public Plan withFaults(List<Fault> newFaults) {
+        return with(seed, load, clients, List.of(), injectedBug, newFaults);
     }
 
     /** The same plan for members with a fault of their own. */
-    public Plan with(InjectedBug some) {
-        return with(seed, load, clients, minority, some, faults);
+    public Plan with(InjectedBug bug) {
+        return with(seed, load, clients, minorityFaults, bug, faults);
     }
 
     /** The same plan, but a few machines keep these faults when all others heal. */
-    public Plan withMinority(List<Fault> some) {
-        return with(seed, load, clients, some, flaw, faults);
+    public Plan withMinority(List<Fault> newFaults) {
+        return with(seed, load, clients, newFaults, injectedBug, faults);
     }
 
     private Plan with(
-            long itsSeed,
-            Duration itsLoad,
-            Clients itsClients,
-            List<Fault> itsMinority,
-            InjectedBug itsFlaw,
-            List<Fault> itsFaults) {
+            long newSeed,
+            Duration newLoad,
+            Clients newClients,
+            List<Fault> newMinorityFaults,
+            InjectedBug newBug,
+            List<Fault> newFaults) {
         return new Plan(
-                itsSeed,
+                newSeed,
                 scenario,
                 members,
                 spares,
-                itsLoad,
-                itsClients,
-                latenessNanos,
+                newLoad,
+                newClients,
+                schedulingDelayNanos,
                 snapshotCount,
                 catchupEntries,
-                itsMinority,
-                itsFlaw,
-                itsFaults);
+                newMinorityFaults,
+                newBug,
+                newFaults);
     }
 
     /** The command that runs this plan again. */
     public String command() {
-        var which = scenario.isEmpty() ? "--members " + members : "--scenario " + scenario;
-        return "testing/simulate " + which + " --seed " + seed + (flaw == InjectedBug.NONE ? "" : " " + flaw.option());
+        var selector = scenario.isEmpty() ? "--members " + members : "--scenario " + scenario;
+        return "testing/simulate " + selector + " --seed " + seed
+                + (injectedBug == InjectedBug.NONE ? "" : " " + injectedBug.option());
     }
 }

@@ -11,39 +11,39 @@ import java.util.stream.IntStream;
  * @param faults numbers of the faults that remain, from 0 in the order of the plan
  * @param clients number of clients that read and write pairs
  * @param load how long clients and faults continue
- * @param draw seed of all random choices during the simulation
+ * @param runSeed seed of all random choices during the simulation
  */
-public record PlanSubset(List<Integer> faults, int clients, Duration load, long draw) {
+public record PlanSubset(List<Integer> faults, int clients, Duration load, long runSeed) {
     public PlanSubset {
         faults = List.copyOf(faults);
     }
 
     /** The whole plan. */
-    public static PlanSubset none(Plan plan) {
+    public static PlanSubset whole(Plan plan) {
         var all = IntStream.range(0, plan.faults().size()).boxed().toList();
-        return new PlanSubset(all, plan.clients().pairs(), plan.load(), plan.seed());
+        return new PlanSubset(all, plan.clients().kvClients(), plan.load(), plan.seed());
     }
 
     public PlanSubset withFaults(List<Integer> fewer) {
-        return new PlanSubset(fewer, clients, load, draw);
+        return new PlanSubset(fewer, clients, load, runSeed);
     }
 
     public PlanSubset withClients(int fewer) {
-        return new PlanSubset(faults, fewer, load, draw);
+        return new PlanSubset(faults, fewer, load, runSeed);
     }
 
     public PlanSubset withLoad(Duration shorter) {
-        return new PlanSubset(faults, clients, shorter, draw);
+        return new PlanSubset(faults, clients, shorter, runSeed);
     }
 
-    public PlanSubset withDraw(long other) {
-        return new PlanSubset(faults, clients, load, other);
+    public PlanSubset withRunSeed(long seed) {
+        return new PlanSubset(faults, clients, load, seed);
     }
 
     /** As arguments of {@code testing/simulate}. */
     public String arguments() {
         var numbers = faults.stream().map(String::valueOf).collect(Collectors.joining(","));
         return "--faults " + (numbers.isEmpty() ? "none" : numbers) + " --clients " + clients + " --load-millis "
-                + load.toMillis() + " --draw " + draw;
+                + load.toMillis() + " --draw " + runSeed;
     }
 }

@@ -15,7 +15,7 @@ import io.actd.simulation.client.LivenessChecker;
 import io.actd.simulation.client.PermissionClient;
 import io.actd.simulation.client.Recorder;
 import io.actd.simulation.client.WatchWorkload;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.fault.DiskCorruptions;
 import io.actd.simulation.fault.FaultGenerator;
@@ -46,66 +46,66 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Simulation {
     /** The least number of calls in a window of the search for an order. */
-    private static final int WINDOW = 20;
+    private static final int MIN_WINDOW_OPERATIONS = 20;
 
-    private static final int FIRST_HOLDER = 50;
-    private static final int FIRST_INSISTENT = 70;
-    private static final KvClient.Pace INSISTENT = new KvClient.Pace(200_000_000, 20, 200_000_000);
+    private static final int FIRST_LEASE_CLIENT_ID = 50;
+    private static final int FIRST_PINNED_CLIENT_ID = 70;
+    private static final KvClient.Pacing PINNED_CLIENT_PACING = new KvClient.Pacing(200_000_000, 20, 200_000_000);
 
-    private static final Duration STANDOFF = LivenessChecker.MAJORITY_WITHIN.plusSeconds(5);
+    private static final Duration MINORITY_FAULT_DURATION = LivenessChecker.MAJORITY_RECOVERY_TIMEOUT.plusSeconds(5);
     /** About three times the longest time in some hundred seeds. */
-    private static final Duration REPAIRED_WITHIN = Duration.ofSeconds(40);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(40);
 
     /** About three times the longest time in some thousand seeds, repairs included: 28 s. */
-    private static final Duration QUIET_WITHIN = Duration.ofSeconds(80);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(80);
 
-    private static final Duration STRIDE = Duration.ofMillis(100);
-    private static final long LONGEST_RESTART_NANOS = 3_000_000_000L;
-    private static final long SOON_NANOS = 100_000_000L;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final long MAX_RESTART_DELAY_NANOS = 3_000_000_000L;
+    private static final long FAST_RESTART_DELAY_NANOS = 100_000_000L;
 
     /** Longer than any pause. */
-    private static final long LONGEST_STOP_NANOS = 10_000_000_000L;
+    private static final long MAX_EXIT_DELAY_NANOS = 10_000_000_000L;
 
     /** A hundred times the steps of the longest simulation. */
-    private static final long MOST_STEPS = 50_000_000;
+    private static final long MAX_STEPS = 50_000_000;
 
     private final Plan plan;
-    private final boolean judged;
+    private final boolean checksEnabled;
     private final Trace trace;
     private final RunQueue queue;
     private final VirtualProcess environment;
     private final SplittableRandom random;
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<Host> hosts = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Recorder recorder;
-    private final StabilityTracker calm;
+    private final StabilityTracker stability;
     private final LivenessChecker liveness;
-    private final RaftInvariants promises;
-    private final AppliedStateChecker states;
+    private final RaftInvariants invariants;
+    private final AppliedStateChecker appliedStates;
     private final MemberChanges changes;
-    private final DiskCorruptions repairs;
+    private final DiskCorruptions corruptions;
     private final LostDisks lostDisks;
-    private final long longestRestartNanos;
+    private final long maxRestartDelayNanos;
     private String lastError = "";
     private int searchedWindows;
 
-    private Simulation(Plan plan, boolean judged, @Nullable Consumer<String> lines) {
+    private Simulation(Plan plan, boolean checksEnabled, @Nullable Consumer<String> lines) {
         this.plan = plan;
-        this.judged = judged;
+        this.checksEnabled = checksEnabled;
         this.random = new SplittableRandom(plan.seed());
         this.trace = new Trace(lines);
         this.queue = new RunQueue(random.split(), trace);
         this.environment = new VirtualProcess("*", queue, 1);
         this.recorder = new Recorder(queue);
-        this.calm = new StabilityTracker(queue::now);
-        this.liveness = new LivenessChecker(queue::now, calm::untouchedSinceNanos, machines, this::violated);
-        this.promises = new RaftInvariants(machines, this::ledAnew, this::violated);
-        this.states = new AppliedStateChecker(machines, this::violated);
-        this.changes = new MemberChanges(machines, queue, random.split(), calm);
-        this.repairs = new DiskCorruptions(machines, changes, queue, random.split(), calm, this::beyondHelp);
-        this.lostDisks = new LostDisks(machines, changes, repairs, queue, calm);
-        this.longestRestartNanos = random.nextInt(4) == 0 ? SOON_NANOS : LONGEST_RESTART_NANOS;
-        queue.latenessUpTo(plan.latenessNanos());
+        this.stability = new StabilityTracker(queue::now);
+        this.liveness = new LivenessChecker(queue::now, stability::faultFreeSinceNanos, hosts, this::reportViolation);
+        this.invariants = new RaftInvariants(hosts, this::onLeaderElected, this::reportViolation);
+        this.appliedStates = new AppliedStateChecker(hosts, this::reportViolation);
+        this.changes = new MemberChanges(hosts, queue, random.split(), stability);
+        this.corruptions = new DiskCorruptions(hosts, changes, queue, random.split(), stability, this::onUnrecoverable);
+        this.lostDisks = new LostDisks(hosts, changes, corruptions, queue, stability);
+        this.maxRestartDelayNanos = random.nextInt(4) == 0 ? FAST_RESTART_DELAY_NANOS : MAX_RESTART_DELAY_NANOS;
+        queue.setMaxSchedulingDelay(plan.schedulingDelayNanos());
     }
 
     /** Runs a plan to its end. */
@@ -122,12 +122,12 @@ public final class Simulation {
      * Runs a successful plan a second time, only for the hash of its report. An equal hash means an equal history, so states and
      * answers are not checked again.
      */
-    public static Report again(Plan plan) {
+    public static Report replay(Plan plan) {
         return new Simulation(plan, false, null).run();
     }
 
     private Report run() {
-        LogCapture.read(trace.isRead() ? Level.INFO : Level.ERROR, this::logged);
+        LogCapture.start(trace.isPrinting() ? Level.INFO : Level.ERROR, this::onLog);
         try {
             return simulate();
         } finally {
@@ -135,37 +135,38 @@ public final class Simulation {
         }
     }
 
-    private void logged(Level level, String line) {
+    private void onLog(Level level, String line) {
         if (level == Level.ERROR) lastError = line;
         trace.note(queue.now(), "log", line);
     }
 
     private Report simulate() {
-        var network = new SimulatedNetwork(queue, random.split(), promises::sent);
-        var nemesis = new Nemesis(machines, network, queue, calm, changes, repairs, lostDisks);
+        var network = new SimulatedNetwork(queue, random.split(), invariants::onSent);
+        var nemesis = new Nemesis(hosts, network, queue, stability, changes, corruptions, lostDisks);
         addMachines(network);
-        nemesis.plan(plan.faults());
-        machines.stream().filter(Machine::isInService).forEach(Machine::start);
-        var load = new Load();
+        nemesis.schedule(plan.faults());
+        hosts.stream().filter(Host::isInService).forEach(Host::start);
+        var load = new Clients();
         load.start();
         runFor(plan.load());
-        long majorityNanos = isWhole() && !plan.minority().isEmpty() ? standOff(nemesis, load) : 0;
+        long majorityNanos =
+                isRepaired() && !plan.minorityFaults().isEmpty() ? runWithMinorityFaults(nemesis, load) : 0;
         nemesis.healAll();
         long healedNanos = queue.now();
         load.stop();
-        if (!runUntil(this::isWhole, REPAIRED_WITHIN))
-            violated("LIVENESS a change of members or a repair did not come about in " + REPAIRED_WITHIN);
-        var ending = new FinalChecks(plan, machines, recorder, queue, random.split());
-        ending.begin();
-        runUntil(() -> load.isOver(ending), QUIET_WITHIN);
+        if (!runUntil(this::isRepaired, REPAIR_TIMEOUT))
+            reportViolation("LIVENESS a change of members or a repair did not come about in " + REPAIR_TIMEOUT);
+        var finalChecks = new FinalChecks(plan, hosts, recorder, queue, random.split());
+        finalChecks.start();
+        runUntil(() -> load.isDone(finalChecks), CONVERGENCE_TIMEOUT);
         long quietNanos = queue.now() - healedNanos;
         if (violations.isEmpty())
-            violations.addAll(ending.verify(load.watches.log().seenRevision()));
-        if (violations.isEmpty()) violations.addAll(load.watches.lacking());
+            violations.addAll(finalChecks.verify(load.watches.log().seenRevision()));
+        if (violations.isEmpty()) violations.addAll(load.watches.livenessViolations());
         var log = load.watches.log().events();
         load.watches.stop();
-        var history = new History(recorder.operations(), log, recorder.watches(), recorder.mayExpire());
-        if (judged && violations.isEmpty()) check(history);
+        var history = new History(recorder.operations(), log, recorder.watches(), recorder.expirableLeases());
+        if (checksEnabled && violations.isEmpty()) check(history);
         return new Report(
                 trace.hash(),
                 queue.now(),
@@ -173,12 +174,12 @@ public final class Simulation {
                 majorityNanos,
                 queue.steps(),
                 recorder.operations().size(),
-                recorder.answered(),
+                recorder.succeeded(),
                 load.watches.log().seenRevision(),
-                nemesis.losses(),
-                nemesis.happened(),
-                nemesis.deaths(),
-                moments(history),
+                nemesis.singleHostPowerLosses(),
+                nemesis.effectiveFaults(),
+                nemesis.crashes(),
+                coverage(history),
                 searchedWindows,
                 violations);
     }
@@ -188,59 +189,60 @@ public final class Simulation {
      *
      * @return the time until the majority answered all calls
      */
-    private long standOff(Nemesis nemesis, Load load) {
-        var majority = nemesis.healAllBut(plan.minority());
-        liveness.majority(majority);
-        majority.forEach(load::insistAt);
-        runFor(STANDOFF);
-        return liveness.majorityEnds();
+    private long runWithMinorityFaults(Nemesis nemesis, Clients load) {
+        var majority = nemesis.healAllBut(plan.minorityFaults());
+        liveness.beginMajorityCheck(majority);
+        majority.forEach(load::addPinnedClient);
+        runFor(MINORITY_FAULT_DURATION);
+        return liveness.endMajorityCheck();
     }
 
-    private boolean isWhole() {
-        return changes.isIdle() && repairs.isIdle() && lostDisks.isIdle();
+    private boolean isRepaired() {
+        return changes.isIdle() && corruptions.isIdle() && lostDisks.isIdle();
     }
 
     private void runFor(Duration time) {
         long until = queue.now() + time.toNanos();
         while (violations.isEmpty() && queue.step(until)) {
-            promises.afterStep();
-            if (judged) states.afterStep();
-            if (queue.steps() > MOST_STEPS) violated("LIVELOCK more than " + MOST_STEPS + " steps");
+            invariants.afterStep();
+            if (checksEnabled) appliedStates.afterStep();
+            if (queue.steps() > MAX_STEPS) reportViolation("LIVELOCK more than " + MAX_STEPS + " steps");
         }
     }
 
     /** Runs until the condition is true; false if it was not in that time. */
-    private boolean runUntil(BooleanSupplier isSo, Duration within) {
-        long end = queue.now() + within.toNanos();
-        while (!isSo.getAsBoolean() && violations.isEmpty() && queue.now() < end) runFor(STRIDE);
-        return isSo.getAsBoolean() || !violations.isEmpty();
+    private boolean runUntil(BooleanSupplier condition, Duration timeout) {
+        long end = queue.now() + timeout.toNanos();
+        while (!condition.getAsBoolean() && violations.isEmpty() && queue.now() < end) runFor(POLL_INTERVAL);
+        return condition.getAsBoolean() || !violations.isEmpty();
     }
 
-    private void ledAnew(long leader) {
-        calm.ledAnew();
-        liveness.ledAnew(leader);
+    private void onLeaderElected(long leader) {
+        stability.onLeaderElected();
+        liveness.onLeaderElected(leader);
     }
 
-    private void violated(String what) {
-        violations.add(what);
-        trace.event(queue.now(), "!", "VIOLATION " + what);
+    private void reportViolation(String violation) {
+        violations.add(violation);
+        trace.event(queue.now(), "!", "VIOLATION " + violation);
     }
 
-    private Map<CoverageEvent, Long> moments(History history) {
-        if (!judged) return Map.of();
-        var moments = CoverageCounters.of(history, recorder.leases());
-        promises.addTo(moments);
-        return moments;
+    private Map<CoverageEvent, Long> coverage(History history) {
+        if (!checksEnabled) return Map.of();
+        var coverage = CoverageCounters.of(history, recorder.leases());
+        invariants.addTo(coverage);
+        return coverage;
     }
 
     private void check(History history) {
         for (var violation : RevisionOrderChecker.check(history))
-            violated(violation.rule() + " " + violation.evidence());
-        var windows = WindowedLinearizabilityChecker.check(history, WINDOW);
+            reportViolation(violation.rule() + " " + violation.evidence());
+        var windows = WindowedLinearizabilityChecker.check(history, MIN_WINDOW_OPERATIONS);
         searchedWindows = windows.windows();
-        windows.failures().forEach(failure -> violated("WINDOW " + failure));
-        for (var violation : LeaseChecker.check(history, recorder.leases(), 1 + FaultGenerator.drift(plan.faults())))
-            violated(violation.rule() + " " + violation.evidence());
+        windows.failures().forEach(failure -> reportViolation("WINDOW " + failure));
+        for (var violation :
+                LeaseChecker.check(history, recorder.leases(), 1 + FaultGenerator.maxClockDrift(plan.faults())))
+            reportViolation(violation.rule() + " " + violation.evidence());
     }
 
     // ---- machines
@@ -260,169 +262,175 @@ public final class Simulation {
                 .map(m -> m.toBuilder().clearClientURLs().build())
                 .toList();
         for (var self : all) {
-            var machine = new Machine(
+            var host = new Host(
                     self.getName(),
                     MemberSettings.of(plan, self, initial),
                     network,
                     queue,
                     random.split(),
-                    owner,
-                    machines);
-            switch (plan.flaw()) {
+                    hostListener,
+                    hosts);
+            switch (plan.injectedBug()) {
                 case NONE -> {}
-                case LYING_DISKS -> machine.disk().lie();
-                case NO_IDENTITIES -> machine.takeAnyDisk();
+                case LYING_DISKS -> host.disk().ignoreSync();
+                case NO_IDENTITIES -> host.ignoreDiskIdentity();
             }
-            machines.add(machine);
+            hosts.add(host);
         }
-        machines.subList(plan.members(), machines.size()).forEach(Machine::retire);
+        hosts.subList(plan.members(), hosts.size()).forEach(Host::decommission);
     }
 
-    private final Machine.Owner owner = new Machine.Owner() {
+    private final Host.Listener hostListener = new Host.Listener() {
         @Override
-        public void starts(Machine machine) {
-            promises.starts(machine.memberId());
-            disturbed(machine);
+        public void onMemberStart(Host host) {
+            invariants.onStart(host.memberId());
+            recordDisturbance(host);
         }
 
         @Override
-        public void forgets(Machine machine) {
-            promises.forgets(machine.memberId());
+        public void onDiskReplaced(Host host) {
+            invariants.onDiskReplaced(host.memberId());
         }
 
         @Override
-        public ObservedJournal.Reader reader(Machine machine) {
-            return promises.log(machine.memberId());
+        public ObservedJournal.Listener walListener(Host host) {
+            return invariants.walListener(host.memberId());
         }
 
         @Override
-        public void diskFailed(Machine machine, Operation operation, Path path) {
-            Simulation.this.diskFailed(machine, operation, path);
+        public void onDiskFailure(Host host, Operation operation, Path path) {
+            Simulation.this.onDiskFailure(host, operation, path);
         }
 
         @Override
-        public void ended(Machine machine, Machine.End how, @Nullable Throwable reason) {
-            Simulation.this.ended(machine, how, reason);
+        public void onProcessExit(Host host, Host.ExitCause cause, @Nullable Throwable reason) {
+            Simulation.this.onProcessExit(host, cause, reason);
         }
     };
 
     /** After a failed write or sync of the log, it is unknown what is on the disk: the member must stop. */
-    private void diskFailed(Machine machine, Operation operation, Path path) {
-        disturbed(machine);
-        trace.event(queue.now(), machine.name(), operation + " of " + path + " fails");
+    private void onDiskFailure(Host host, Operation operation, Path path) {
+        recordDisturbance(host);
+        trace.event(queue.now(), host.name(), operation + " of " + path + " fails");
         boolean fatal = operation == Operation.WRITE || operation == Operation.SYNC;
-        var process = machine.process();
+        var process = host.process();
         if (!fatal || !path.toString().endsWith(".wal") || process == null) return;
-        environment.after(LONGEST_STOP_NANOS, "stopped?", () -> {
+        environment.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (process.isAlive() && !process.isPaused())
-                violated("STOPS_ITSELF " + machine.name() + " goes on after a failed " + operation + " of " + path);
+                reportViolation("STOPS_ITSELF " + host.name() + " goes on after a failed " + operation + " of " + path);
         });
     }
 
-    private void disturbed(Machine machine) {
-        calm.disturbed();
-        liveness.disturbed(machine);
+    private void recordDisturbance(Host host) {
+        stability.recordDisturbance();
+        liveness.recordDisturbance(host);
     }
 
-    private void beyondHelp(Machine machine) {
-        violated("BEYOND_HELP " + machine.name() + " does not start with files that are as they were: " + lastError);
+    private void onUnrecoverable(Host host) {
+        reportViolation(
+                "BEYOND_HELP " + host.name() + " does not start with files that are as they were: " + lastError);
     }
 
-    private void ended(Machine machine, Machine.End how, @Nullable Throwable reason) {
-        disturbed(machine);
-        liveness.crashed(machine);
-        if (how == Machine.End.REFUSED) {
-            refused(machine, reason);
+    private void onProcessExit(Host host, Host.ExitCause cause, @Nullable Throwable reason) {
+        recordDisturbance(host);
+        liveness.onProcessExit(host);
+        if (cause == Host.ExitCause.START_REJECTED) {
+            onStartRejected(host, reason);
             return;
         }
-        var why = reason == null ? lastError : reason + "; " + lastError;
-        if (how == Machine.End.EXITED && !machine.diskHasFailed(why) && !machine.isAllowedToEnd())
-            violated("STAYS_UP " + machine.name() + " ended by itself: " + why);
-        environment.after(random.nextLong(longestRestartNanos), "restart", () -> {
-            if (!machine.isRunning() && machine.isToRun() && !repairs.isMending(machine)) machine.start();
+        var description = reason == null ? lastError : reason + "; " + lastError;
+        if (cause == Host.ExitCause.EXITED && !host.mayHaveFailedOnDisk(description) && !host.isAllowedToExit())
+            reportViolation("STAYS_UP " + host.name() + " ended by itself: " + description);
+        environment.after(random.nextLong(maxRestartDelayNanos), "restart", () -> {
+            if (!host.isRunning() && host.shouldRun() && !corruptions.isRepairing(host)) host.start();
         });
     }
 
     /** A member has refused to start. Its message must name the damaged directory, so that the operator can repair it. */
-    private void refused(Machine machine, @Nullable Throwable reason) {
-        var told = String.valueOf(reason);
-        trace.event(queue.now(), machine.name(), "refuses to start: " + told);
-        if (!told.contains(machine.config().dataDir().resolve("member").toString()))
-            violated("REASON " + machine.name() + " does not say what is damaged: " + told);
-        repairs.refused(machine);
+    private void onStartRejected(Host host, @Nullable Throwable reason) {
+        var message = String.valueOf(reason);
+        trace.event(queue.now(), host.name(), "refuses to start: " + message);
+        if (!message.contains(host.config().dataDir().resolve("member").toString()))
+            reportViolation("REASON " + host.name() + " does not say what is damaged: " + message);
+        corruptions.onStartRejected(host);
     }
 
     // ---- clients
 
-    private final class Load {
+    private final class Clients {
         private final List<KvClient> clients = new ArrayList<>();
-        private final List<LeaseClient> holders = new ArrayList<>();
-        private final @Nullable PermissionClient rights;
+        private final List<LeaseClient> leaseClients = new ArrayList<>();
+        private final @Nullable PermissionClient permissionClient;
         private final WatchWorkload watches;
         private final Compactor compactor;
 
-        Load() {
-            var who = plan.clients();
-            var pace = new KvClient.Pace(who.thinkNanos(), 20, who.pauseNanos());
-            for (int i = 0; i < who.pairs(); i++)
-                clients.add(new KvClient(i, machines, recorder, liveness, queue, random.split(), who.mix(), pace));
-            var around = LeaseClient.Surroundings.of(
-                    machines,
+        Clients() {
+            var settings = plan.clients();
+            var pace = new KvClient.Pacing(settings.thinkNanos(), 20, settings.pauseNanos());
+            for (int i = 0; i < settings.kvClients(); i++)
+                clients.add(new KvClient(i, hosts, recorder, liveness, queue, random.split(), settings.mix(), pace));
+            var leaseContext = LeaseClient.Context.of(
+                    hosts,
                     recorder,
                     queue,
-                    FaultGenerator.drift(plan.faults()),
+                    FaultGenerator.maxClockDrift(plan.faults()),
                     MemberSettings.ELECTION_TIMEOUT.toNanos(),
-                    MemberSettings.LEASE_CHECKPOINTS.toNanos(),
-                    calm::sinceNanos,
-                    Simulation.this::violated);
-            for (int i = 0; i < who.leases(); i++)
-                holders.add(new LeaseClient(FIRST_HOLDER + i, around, random.split()));
-            rights = who.rights()
+                    MemberSettings.LEASE_CHECKPOINT_INTERVAL.toNanos(),
+                    stability::stableSinceNanos,
+                    Simulation.this::reportViolation);
+            for (int i = 0; i < settings.leaseClients(); i++)
+                leaseClients.add(new LeaseClient(FIRST_LEASE_CLIENT_ID + i, leaseContext, random.split()));
+            permissionClient = settings.permissionClient()
                     ? new PermissionClient(
-                            FIRST_HOLDER - 1, machines, recorder, queue, random.split(), Simulation.this::violated)
+                            FIRST_LEASE_CLIENT_ID - 1,
+                            hosts,
+                            recorder,
+                            queue,
+                            random.split(),
+                            Simulation.this::reportViolation)
                     : null;
             watches = new WatchWorkload(
-                    who.watches(), machines, recorder, queue, random.split(), Simulation.this::violated);
+                    settings.watchStreams(), hosts, recorder, queue, random.split(), Simulation.this::reportViolation);
             compactor = new Compactor(
-                    machines, recorder, queue, random.split(), watches.log()::seenRevision, who.compactEveryNanos());
+                    hosts, recorder, queue, random.split(), watches.log()::seenRevision, settings.compactEveryNanos());
         }
 
         void start() {
             clients.forEach(KvClient::start);
-            holders.forEach(LeaseClient::start);
-            if (rights != null) rights.start();
+            leaseClients.forEach(LeaseClient::start);
+            if (permissionClient != null) permissionClient.start();
             watches.start();
             compactor.start();
         }
 
         /** Starts one more client, which sends requests only to this machine, without long pauses. */
-        void insistAt(Machine machine) {
-            int number = FIRST_INSISTENT + machines.indexOf(machine);
+        void addPinnedClient(Host host) {
+            int number = FIRST_PINNED_CLIENT_ID + hosts.indexOf(host);
             var mix = plan.clients().mix();
-            var client =
-                    new KvClient(number, List.of(machine), recorder, liveness, queue, random.split(), mix, INSISTENT);
+            var client = new KvClient(
+                    number, List.of(host), recorder, liveness, queue, random.split(), mix, PINNED_CLIENT_PACING);
             clients.add(client);
             client.start();
         }
 
         void stop() {
             clients.forEach(KvClient::stop);
-            holders.forEach(LeaseClient::stop);
-            if (rights != null) rights.stop();
-            watches.cancelNoMore();
+            leaseClients.forEach(LeaseClient::stop);
+            if (permissionClient != null) permissionClient.stop();
+            watches.stopCancelling();
             compactor.stop();
         }
 
         /**
          * True when all clients are done. It waits for every answer, because calls with an unknown outcome belong to the history.
          */
-        boolean isOver(FinalChecks ending) {
-            return ending.isQuiet(watches.log().seenRevision())
+        boolean isDone(FinalChecks finalChecks) {
+            return finalChecks.hasConverged(watches.log().seenRevision())
                     && compactor.isIdle()
                     && clients.stream().allMatch(KvClient::isIdle)
-                    && holders.stream().allMatch(LeaseClient::isIdle)
-                    && (rights == null || rights.isIdle())
-                    && watches.lacking().isEmpty();
+                    && leaseClients.stream().allMatch(LeaseClient::isIdle)
+                    && (permissionClient == null || permissionClient.isIdle())
+                    && watches.livenessViolations().isEmpty();
         }
     }
 }

@@ -34,8 +34,8 @@ public final class WalCorruptionCheck {
     private static final Path DIRECTORY = Path.of("/log");
     private static final Path SEGMENT = DIRECTORY.resolve("0000000000000000-0000000000000000.wal");
     private static final int WORD_BYTES = Long.BYTES;
-    private static final int ROOM_FOR_THE_LAST_BATCH = 8192;
-    private static final int LARGEST_PAYLOAD = 900;
+    private static final int LAST_BATCH_RESERVE_BYTES = 8192;
+    private static final int MAX_PAYLOAD_BYTES = 900;
     private static final long SELF = 7;
 
     /**
@@ -44,7 +44,7 @@ public final class WalCorruptionCheck {
      * @param tried number of cuts
      * @param problems a line for each log that was not read as promised
      */
-    public record Cuts(long tried, List<String> problems) {}
+    public record TruncationResult(long tried, List<String> problems) {}
 
     /**
      * The result for logs with a flipped bit.
@@ -53,34 +53,34 @@ public final class WalCorruptionCheck {
      * @param harmless number of logs that were read completely all the same
      * @param problems a line for each of the others
      */
-    public record Flips(long detected, long harmless, List<String> problems) {}
+    public record BitFlipResult(long detected, long harmless, List<String> problems) {}
 
     private final WalOptions options;
     private final List<Entry> written = new ArrayList<>();
     /** The number of complete entries in the log, by the log's length in bytes. */
     private final TreeMap<Integer, Integer> countByEnd = new TreeMap<>();
 
-    private final byte[] whole;
+    private final byte[] segmentBytes;
     private final int end;
 
     /** @param bytes approximate length of the log */
     public WalCorruptionCheck(long seed, int bytes) {
-        options = WalOptions.DEFAULTS.withSegmentBytes(bytes + ROOM_FOR_THE_LAST_BATCH);
+        options = WalOptions.DEFAULTS.withSegmentBytes(bytes + LAST_BATCH_RESERVE_BYTES);
         var random = new SplittableRandom(seed);
         var disk = new SimulatedDisk();
         try (var wal = Wal.create(environment(disk), DIRECTORY, new WalMetadata(SELF, SELF), options)) {
-            for (int last = note(disk); last < bytes; last = note(disk)) {
+            for (int last = recordEnd(disk); last < bytes; last = recordEnd(disk)) {
                 wal.append(batch(random));
             }
         }
-        whole = content(disk);
+        segmentBytes = content(disk);
         end = countByEnd.lastKey();
     }
 
     private WalBatch batch(SplittableRandom random) {
         var entries = new ArrayList<Entry>();
         for (int i = random.nextInt(4); i >= 0; i--) {
-            var payload = new byte[random.nextInt(LARGEST_PAYLOAD)];
+            var payload = new byte[random.nextInt(MAX_PAYLOAD_BYTES)];
             random.nextBytes(payload);
             entries.add(new Entry(1, written.size() + 1L, Entry.Type.NORMAL, Payload.of(payload)));
             written.add(entries.getLast());
@@ -89,7 +89,7 @@ public final class WalCorruptionCheck {
     }
 
     /** Records and returns the log's present end. A record's last byte is not zero, and records are padded to whole words. */
-    private int note(SimulatedDisk disk) {
+    private int recordEnd(SimulatedDisk disk) {
         var bytes = content(disk);
         int used = bytes.length;
         while (bytes[used - 1] == 0) used--;
@@ -99,43 +99,43 @@ public final class WalCorruptionCheck {
     }
 
     /** Reads the log cut to every possible length. */
-    public Cuts cuts() {
+    public TruncationResult checkTruncations() {
         var problems = new ArrayList<String>();
-        LogCapture.read(Level.ERROR, (level, expected) -> {}); // ignores the message about a torn end for each cut
+        LogCapture.start(Level.ERROR, (level, expected) -> {}); // ignores the message about a torn end for each cut
         try {
             for (int length = 0; length < end; length++) {
-                var problem = problemOfCut(length);
+                var problem = checkTruncation(length);
                 if (!problem.isEmpty()) problems.add("cut at " + length + ": " + problem);
             }
         } finally {
             LogCapture.stopReading();
         }
-        return new Cuts(end, problems);
+        return new TruncationResult(end, problems);
     }
 
-    private String problemOfCut(int length) {
+    private String checkTruncation(int length) {
         var before = countByEnd.floorEntry(length);
-        try (var wal = Wal.open(environment(diskWith(Arrays.copyOf(whole, length))), DIRECTORY, options)) {
+        try (var wal = Wal.open(environment(diskWith(Arrays.copyOf(segmentBytes, length))), DIRECTORY, options)) {
             if (before == null) return "started without its head";
-            var found = wal.recovered().entries();
-            if (found.size() < before.getValue()) return found.size() + " entries of " + before.getValue();
-            return isPrefix(found) ? "" : "other entries than were written";
+            var recovered = wal.recovered().entries();
+            if (recovered.size() < before.getValue()) return recovered.size() + " entries of " + before.getValue();
+            return isPrefix(recovered) ? "" : "other entries than were written";
         } catch (CorruptWalException e) {
             return before == null ? "" : String.valueOf(e.getMessage());
         }
     }
 
     /** Reads the log once with each of its bits flipped. */
-    public Flips flips() {
+    public BitFlipResult checkBitFlips() {
         var problems = new ArrayList<String>();
-        var disk = diskWith(whole);
+        var disk = diskWith(segmentBytes);
         long bits = end * (long) Byte.SIZE;
         long detected = 0;
         long harmless = 0;
         for (long bit = 0; bit < bits; bit++) {
             flip(disk, bit);
             try {
-                var problem = problemOfFlip(Wal.read(disk, DIRECTORY));
+                var problem = checkRecovery(Wal.read(disk, DIRECTORY));
                 if (problem.isEmpty()) harmless++;
                 else problems.add("bit " + bit + ": " + problem);
             } catch (CorruptWalException expected) {
@@ -144,12 +144,12 @@ public final class WalCorruptionCheck {
             }
             flip(disk, bit);
         }
-        return new Flips(detected, harmless, problems);
+        return new BitFlipResult(detected, harmless, problems);
     }
 
-    private String problemOfFlip(WalRecovery found) {
-        if (found.entries().size() != written.size() || !isPrefix(found.entries())) return "entries changed";
-        return found.hardState().commitIndex() == written.size() ? "" : "state changed";
+    private String checkRecovery(WalRecovery recovered) {
+        if (recovered.entries().size() != written.size() || !isPrefix(recovered.entries())) return "entries changed";
+        return recovered.hardState().commitIndex() == written.size() ? "" : "state changed";
     }
 
     private static void flip(SimulatedDisk disk, long bit) {
@@ -160,13 +160,14 @@ public final class WalCorruptionCheck {
         }
     }
 
-    private boolean isPrefix(List<Entry> found) {
-        for (int i = 0; i < found.size(); i++) {
-            Entry is = found.get(i);
-            Entry was = written.get(i);
-            boolean same = is.index() == was.index()
-                    && is.term() == was.term()
-                    && Arrays.equals(is.payload().bytes(), was.payload().bytes());
+    private boolean isPrefix(List<Entry> recovered) {
+        for (int i = 0; i < recovered.size(); i++) {
+            Entry actual = recovered.get(i);
+            Entry expected = written.get(i);
+            boolean same = actual.index() == expected.index()
+                    && actual.term() == expected.term()
+                    && Arrays.equals(
+                            actual.payload().bytes(), expected.payload().bytes());
             if (!same) return false;
         }
         return true;

@@ -62,28 +62,28 @@ class SimulationTest {
 
     @Tag("soak")
     @Test
-    void whatOnceFailed_keepsItsPromises() {
+    void regressionSeeds_violateNoInvariant() {
         assertNoneFailed(run(REGRESSIONS.iterator(), false));
     }
 
     @Test
-    void everySeed_keepsItsPromises() {
-        long begun = System.nanoTime();
-        var tally = run(seeds(1, SEEDS), false);
-        System.out.println("simulation: " + tally.summary((System.nanoTime() - begun) / 1e9));
-        assertNoneFailed(tally);
-        assertEquals(SEEDS, tally.seeds());
+    void mixedFaultSeeds_violateNoInvariant() {
+        long startNanos = System.nanoTime();
+        var summary = run(seeds(1, SEEDS), false);
+        System.out.println("simulation: " + summary.summary((System.nanoTime() - startNanos) / 1e9));
+        assertNoneFailed(summary);
+        assertEquals(SEEDS, summary.seeds());
         if (SEEDS < ALL_FAULTS) return;
-        assertEquals(EnumSet.allOf(Fault.Kind.class), tally.faultsByKind().keySet());
-        assertEquals(Set.copyOf(Nemesis.FAILPOINTS), tally.deaths().keySet());
-        assertTrue(tally.virtualSeconds() >= 2 * 86_400, "two days: " + tally.virtualSeconds());
+        assertEquals(EnumSet.allOf(Fault.Kind.class), summary.faultsByKind().keySet());
+        assertEquals(Set.copyOf(Nemesis.FAILPOINTS), summary.crashes().keySet());
+        assertTrue(summary.virtualSeconds() >= 2 * 86_400, "two days: " + summary.virtualSeconds());
     }
 
     @Test
-    void sameSeed_takesTheSameCourse() {
-        var tally = run(seeds(SEEDS + 1, SEEDS + TWICE), true);
-        assertNoneFailed(tally);
-        assertEquals(TWICE, tally.repeatedAlike());
+    void sameSeed_producesSameTrace() {
+        var summary = run(seeds(SEEDS + 1, SEEDS + TWICE), true);
+        assertNoneFailed(summary);
+        assertEquals(TWICE, summary.identicalReplays());
     }
 
     private static Iterator<Plan> seeds(long first, long last) {
@@ -96,8 +96,8 @@ class SimulationTest {
         return SimulationRunner.run(plans, THREADS, twice, new FailurePrinter(System.out::println));
     }
 
-    private static void assertNoneFailed(RunSummary tally) {
-        Stream<String> failures = tally.failures().stream().map(Failure::toString);
+    private static void assertNoneFailed(RunSummary summary) {
+        Stream<String> failures = summary.failures().stream().map(Failure::toString);
         assertEquals(List.of(), failures.toList());
     }
 }

@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 class WalCorruptionCheckTest {
     private static final int BYTES = 4 << 10;
 
-    private final WalCorruptionCheck damage = new WalCorruptionCheck(1, BYTES);
+    private final WalCorruptionCheck check = new WalCorruptionCheck(1, BYTES);
 
     @Tag("soak")
     @Test
-    void logCutAnywhere_startsWithEveryWholeBatch_orIsRefused() {
-        var cuts = damage.cuts();
-        assertEquals(List.of(), cuts.problems());
-        assertTrue(cuts.tried() >= BYTES, () -> "cuts " + cuts.tried());
+    void walTruncatedAnywhere_recoversCompleteBatchesOrIsRejected() {
+        var truncations = check.checkTruncations();
+        assertEquals(List.of(), truncations.problems());
+        assertTrue(truncations.tried() >= BYTES, () -> "cuts " + truncations.tried());
     }
 
     @Tag("soak")
     @Test
-    void anyBitTurnedOver_isFoundOrHarmless() {
-        var flips = damage.flips();
+    void anyBitFlipped_isDetectedOrHarmless() {
+        var flips = check.checkBitFlips();
         assertEquals(List.of(), flips.problems());
         assertTrue(flips.detected() + flips.harmless() >= BYTES * 8, flips::toString);
         assertTrue(flips.harmless() * 100 < flips.detected(), flips::toString);

@@ -12,9 +12,10 @@ public final class Etcd {
     private Etcd() {}
 
     /** The absolute path of {@code etcd}, {@code etcdctl} or {@code etcdutl}. Skips the calling test if it is not built. */
-    public static String program(String name) {
-        var program = DIRECTORY.resolve(name).toAbsolutePath().normalize();
-        Assumptions.assumeTrue(Files.isExecutable(program), "etcd is not built: install Go and run testing/bench/get-etcd");
-        return program.toString();
+    public static String binary(String name) {
+        var binary = DIRECTORY.resolve(name).toAbsolutePath().normalize();
+        Assumptions.assumeTrue(
+                Files.isExecutable(binary), "etcd is not built: install Go and run testing/bench/get-etcd");
+        return binary.toString();
     }
 }

@@ -49,7 +49,7 @@ public class ExternalMember implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()));
         this.command.environment().putAll(environment);
         this.logFile = logFile;
-        this.log = LogLines.behind(logFile);
+        this.log = LogLines.fromEndOf(logFile);
         this.process = launch();
         RUNNING.add(this);
     }
@@ -70,7 +70,7 @@ public class ExternalMember implements AutoCloseable {
         return this;
     }
 
-    private static boolean saysReady(String line) {
+    private static boolean isReadyLine(String line) {
         return line.contains("serving client traffic"); // the last log line of a start, spec OP-31
     }
 
@@ -79,7 +79,7 @@ public class ExternalMember implements AutoCloseable {
         if (process.isAlive()) {
             throw new IllegalStateException("still running");
         }
-        log = LogLines.behind(logFile);
+        log = LogLines.fromEndOf(logFile);
         process = launch();
     }
 
@@ -151,7 +151,7 @@ public class ExternalMember implements AutoCloseable {
     /** Waits until the server is ready (true) or has ended (false). */
     public boolean awaitReadyOrExit() {
         return Polling.await("server ready or ended, see " + logFile, READY_TIMEOUT, () -> {
-            if (log.find(ExternalMember::saysReady).isPresent()) {
+            if (log.find(ExternalMember::isReadyLine).isPresent()) {
                 return Optional.of(true);
             }
             return process.isAlive() ? Optional.empty() : Optional.of(false);

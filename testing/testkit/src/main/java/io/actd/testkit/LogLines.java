@@ -24,7 +24,7 @@ public final class LogLines {
     }
 
     /** The lines that will be written from now on. The file need not exist yet. */
-    static LogLines behind(Path file) {
+    static LogLines fromEndOf(Path file) {
         try {
             return new LogLines(file, Files.exists(file) ? Files.size(file) : 0);
         } catch (IOException e) {
@@ -43,21 +43,21 @@ public final class LogLines {
             return List.of();
         }
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-            byte[] fresh = new byte[(int) (in.length() - position)];
+            byte[] newBytes = new byte[(int) (in.length() - position)];
             in.seek(position);
-            in.readFully(fresh);
-            take(fresh);
+            in.readFully(newBytes);
+            appendLines(newBytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return List.copyOf(lines);
     }
 
-    private void take(byte[] fresh) {
+    private void appendLines(byte[] newBytes) {
         int start = 0;
-        for (int i = 0; i < fresh.length; i++) {
-            if (fresh[i] == '\n') {
-                lines.add(new String(fresh, start, i - start, StandardCharsets.UTF_8));
+        for (int i = 0; i < newBytes.length; i++) {
+            if (newBytes[i] == '\n') {
+                lines.add(new String(newBytes, start, i - start, StandardCharsets.UTF_8));
                 start = i + 1;
             }
         }
@@ -65,8 +65,8 @@ public final class LogLines {
     }
 
     /** The first line for which the property holds, if it was written already. */
-    public Optional<String> find(Predicate<String> property) {
-        return all().stream().filter(property).findFirst();
+    public Optional<String> find(Predicate<String> predicate) {
+        return all().stream().filter(predicate).findFirst();
     }
 
     /** Waits until a line contains the text, or fails. */
@@ -75,8 +75,8 @@ public final class LogLines {
     }
 
     /** The last lines, for a failure message. */
-    public String tail(int howMany) {
+    public String tail(int count) {
         List<String> copy = all();
-        return String.join("\n", copy.subList(Math.max(0, copy.size() - howMany), copy.size()));
+        return String.join("\n", copy.subList(Math.max(0, copy.size() - count), copy.size()));
     }
 }

@@ -10,18 +10,18 @@ public final class Polling {
     private Polling() {}
 
     /** As below, every two milliseconds. */
-    public static <T> T await(String what, Duration timeout, Supplier<Optional<T>> value) {
-        return await(what, timeout, Duration.ofMillis(2), value);
+    public static <T> T await(String description, Duration timeout, Supplier<Optional<T>> value) {
+        return await(description, timeout, Duration.ofMillis(2), value);
     }
 
     /** Returns the first value that the supplier gives; throws an {@link AssertionError} that names it after the timeout. */
-    public static <T> T await(String what, Duration timeout, Duration interval, Supplier<Optional<T>> value) {
+    public static <T> T await(String description, Duration timeout, Duration interval, Supplier<Optional<T>> value) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            Optional<T> found = value.get();
-            if (found.isPresent()) return found.get();
+            Optional<T> result = value.get();
+            if (result.isPresent()) return result.get();
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain for: " + what);
+                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain for: " + description);
             }
             LockSupport.parkNanos(interval.toNanos());
         }

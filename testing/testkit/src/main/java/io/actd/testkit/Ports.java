@@ -32,8 +32,8 @@ public final class Ports {
     private Ports() {}
 
     /** So many different ports, as by {@link #free()}. */
-    public static int[] free(int howMany) {
-        return IntStream.generate(Ports::free).limit(howMany).toArray();
+    public static int[] free(int count) {
+        return IntStream.generate(Ports::free).limit(count).toArray();
     }
 
     /** A port at which no process listens, and that neither this JVM nor another one that still runs has returned recently. */

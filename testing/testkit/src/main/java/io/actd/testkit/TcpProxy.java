@@ -12,54 +12,54 @@ import java.util.concurrent.CountDownLatch;
 /** A port that forwards to a server. A test can make it fall silent and cut its connections. */
 public final class TcpProxy implements AutoCloseable {
     private volatile URI target;
-    private final ServerSocket door;
+    private final ServerSocket serverSocket;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private volatile CountDownLatch silence = new CountDownLatch(0);
-    private volatile boolean refusing;
+    private volatile CountDownLatch resumed = new CountDownLatch(0);
+    private volatile boolean rejecting;
 
     /** @param target URL of the server */
     public TcpProxy(String target) throws IOException {
         this.target = URI.create(target);
-        this.door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        this.serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::accept);
     }
 
     /** From now on forwards to the server at that URL. */
-    public void plugInto(String url) {
+    public void redirectTo(String url) {
         target = URI.create(url);
     }
 
     /** The URL at which clients reach the server through this cable. */
     public String url() {
-        return "http://127.0.0.1:" + door.getLocalPort();
+        return "http://127.0.0.1:" + serverSocket.getLocalPort();
     }
 
     private void accept() {
         while (true) {
             try {
-                var near = door.accept();
-                if (refusing) {
-                    near.close();
+                var client = serverSocket.accept();
+                if (rejecting) {
+                    client.close();
                     continue;
                 }
-                connect(near);
+                connect(client);
             } catch (IOException e) {
-                if (door.isClosed()) return;
+                if (serverSocket.isClosed()) return;
             }
         }
     }
 
-    private void connect(Socket near) throws IOException {
-        sockets.add(near);
+    private void connect(Socket client) throws IOException {
+        sockets.add(client);
         try {
-            var far = new Socket(target.getHost(), target.getPort());
-            sockets.add(far);
-            near.setTcpNoDelay(true);
-            far.setTcpNoDelay(true);
-            Thread.ofVirtual().start(() -> copy(near, far));
-            Thread.ofVirtual().start(() -> copy(far, near));
+            var server = new Socket(target.getHost(), target.getPort());
+            sockets.add(server);
+            client.setTcpNoDelay(true);
+            server.setTcpNoDelay(true);
+            Thread.ofVirtual().start(() -> copy(client, server));
+            Thread.ofVirtual().start(() -> copy(server, client));
         } catch (IOException e) {
-            near.close();
+            client.close();
         }
     }
 
@@ -70,7 +70,7 @@ public final class TcpProxy implements AutoCloseable {
             for (int n = from.getInputStream().read(buffer);
                     n >= 0;
                     n = from.getInputStream().read(buffer)) {
-                silence.await();
+                resumed.await();
                 to.getOutputStream().write(buffer, 0, n);
             }
         } catch (IOException | InterruptedException e) {
@@ -79,36 +79,36 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** Holds all bytes back, as if the server were frozen, and delivers them later. */
-    public void mute() {
-        silence = new CountDownLatch(1);
+    public void pause() {
+        resumed = new CountDownLatch(1);
     }
 
     /** Delivers the bytes that were held back, and everything after them. */
-    public void unmute() {
-        silence.countDown();
+    public void resume() {
+        resumed.countDown();
     }
 
     /** Ends all connections; new ones are possible. */
-    public void cut() throws IOException {
+    public void disconnect() throws IOException {
         for (var socket : sockets) socket.close();
         sockets.clear();
     }
 
     /** Ends all connections, and those to come. */
-    public void refuse() throws IOException {
-        refusing = true;
-        cut();
+    public void rejectConnections() throws IOException {
+        rejecting = true;
+        disconnect();
     }
 
     /** New connections are possible again. */
-    public void allow() {
-        refusing = false;
+    public void acceptConnections() {
+        rejecting = false;
     }
 
     @Override
     public void close() throws IOException {
-        door.close();
-        unmute();
-        cut();
+        serverSocket.close();
+        resume();
+        disconnect();
     }
 }

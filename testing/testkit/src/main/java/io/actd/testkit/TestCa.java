@@ -48,8 +48,8 @@ public final class TestCa {
         this.directory = directory;
         this.name = new X500Name("CN=" + certificate);
         this.keys = keys("EC", 256);
-        var valid = Duration.ofDays(1);
-        write(certificate, certificate(name, keys, valid, List.of(), true));
+        var validity = Duration.ofDays(1);
+        write(certificate, certificate(name, keys, validity, List.of(), true));
     }
 
     /** An EC certificate for that common name and those hosts, valid for a day. */
@@ -58,21 +58,26 @@ public final class TestCa {
     }
 
     /**
-     * @param valid from an hour ago on; negative: it has expired
+     * @param validity from an hour ago on; negative: it has expired
      * @param pkcs8 how the private key is written; else in the old form of its algorithm, SEC1 or PKCS#1
      * @param hosts DNS names and IP addresses of the certificate
      */
-    public void issue(String file, String commonName, Duration valid, KeyPair pair, boolean pkcs8, String... hosts) {
-        write(file + ".crt", certificate(new X500Name("CN=" + commonName), pair, valid, List.of(hosts), false));
+    public void issue(
+            String file, String commonName, Duration validity, KeyPair keyPair, boolean pkcs8, String... hosts) {
+        write(file + ".crt", certificate(new X500Name("CN=" + commonName), keyPair, validity, List.of(hosts), false));
         try {
-            write(file + ".key", pkcs8 ? new JcaPKCS8Generator(pair.getPrivate(), null) : oldForm(pair.getPrivate()));
+            write(
+                    file + ".key",
+                    pkcs8
+                            ? new JcaPKCS8Generator(keyPair.getPrivate(), null)
+                            : traditionalFormat(keyPair.getPrivate()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** As {@code openssl} writes it: SEC1 names the curve within the key, Java's own encoding does not. */
-    private static Object oldForm(PrivateKey key) throws IOException {
+    private static Object traditionalFormat(PrivateKey key) throws IOException {
         if (!(key instanceof ECPrivateKey ec)) return key;
         var curve = PrivateKeyInfo.getInstance(key.getEncoded())
                 .getPrivateKeyAlgorithm()
@@ -83,11 +88,11 @@ public final class TestCa {
     }
 
     /** Writes a DER list of revoked certificates with that serial number; the first certificate issued has 2. */
-    public void revoke(String file, long revoked) {
+    public void revoke(String file, long serialNumber) {
         try {
             var builder =
                     new JcaX509v2CRLBuilder(new javax.security.auth.x500.X500Principal(name.getEncoded()), new Date());
-            builder.addCRLEntry(BigInteger.valueOf(revoked), new Date(), 0);
+            builder.addCRLEntry(BigInteger.valueOf(serialNumber), new Date(), 0);
             Files.write(directory.resolve(file), builder.build(signer()).getEncoded());
         } catch (IOException | OperatorCreationException e) {
             throw new IllegalStateException(e);
@@ -110,17 +115,17 @@ public final class TestCa {
     }
 
     private X509CertificateHolder certificate(
-            X500Name subject, KeyPair pair, Duration valid, List<String> hosts, boolean authority) {
+            X500Name subject, KeyPair keyPair, Duration validity, List<String> hosts, boolean isCa) {
         var now = Instant.now();
         var builder = new JcaX509v3CertificateBuilder(
                 name,
                 BigInteger.valueOf(serial++),
                 Date.from(now.minus(Duration.ofHours(1))),
-                Date.from(now.plus(valid)),
+                Date.from(now.plus(validity)),
                 subject,
-                pair.getPublic());
+                keyPair.getPublic());
         try {
-            if (authority) builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+            if (isCa) builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
             if (!hosts.isEmpty()) {
                 var names = hosts.stream().map(TestCa::name).toArray(GeneralName[]::new);
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PortsTest {
     /** A second copy of the class shares nothing with the first but the machine, like the one in another JVM. */
     @Test
-    void twoJvms_neverGetTheSamePort() throws Exception {
+    void twoJvms_neverGetSamePort() throws Exception {
         var classes = Ports.class.getProtectionDomain().getCodeSource().getLocation();
         try (var loader = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader())) {
             var other = loader.loadClass(Ports.class.getName()).getMethod("free", int.class);

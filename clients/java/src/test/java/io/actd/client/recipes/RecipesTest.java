@@ -93,12 +93,12 @@ class RecipesTest extends ServerTest {
             var old = new InterProcessMutex(away, away.session(Duration.ofSeconds(5)), "paused").acquire();
             var guarded = away.when(old.stillHeld()).then(put("paused-value", "old"));
             assertTrue(guarded.commit().succeeded());
-            cable.mute();
+            cable.pause();
             try (var next = new InterProcessMutex(store, session, "paused").acquire()) {
                 assertFalse(old.isHeld());
                 assertTrue(next.token() > old.token());
                 store.when(next.stillHeld()).then(put("paused-value", "new")).commit();
-                cable.unmute();
+                cable.resume();
                 assertFalse(guarded.repeatable().commit().succeeded());
                 assertEquals("new", store.get("paused-value").orElseThrow().asString());
             }
@@ -135,7 +135,7 @@ class RecipesTest extends ServerTest {
                     new FutureTask<>(() -> new DistributedDoubleBarrier(away, old, "away-barrier", 2).enter(LONG)));
             assertTrue(barrier.enter(LONG));
 
-            cable.mute();
+            cable.pause();
             try (var next = new LeaderLatch(store, "away-latch", "new", life)) {
                 next.await();
                 assertTrue(next.token().orElseThrow() > token);
@@ -146,7 +146,7 @@ class RecipesTest extends ServerTest {
             assertTrue(queue.take(LONG).isPresent());
             assertTrue(barrier.leave(LONG));
             for (var fence : fences) assertFalse(store.when(fence).commit().succeeded());
-            cable.unmute();
+            cable.resume();
         }
     }
 
@@ -166,7 +166,7 @@ class RecipesTest extends ServerTest {
         var mutex = new InterProcessMutex(store, session, "shared");
         var hold = mutex.acquire();
         var etcdctl = new ProcessBuilder(
-                        Etcd.program("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared")
+                        Etcd.binary("etcdctl"), "--endpoints=" + server.url(), "--dial-timeout=30s", "lock", "shared")
                 .start();
         try (var out = etcdctl.inputReader()) {
             while (store.get(Op.get(prefix("shared/"))).items().size() < 2) LockSupport.parkNanos(1_000_000);
@@ -440,11 +440,11 @@ class RecipesTest extends ServerTest {
             assertTrue(cache.await(store.put("tree/3", "3"), LONG));
             assertEquals(3, cache.items().size());
             assertEquals("tree/3", told.poll(30, TimeUnit.SECONDS));
-            cable.refuse();
+            cable.rejectConnections();
             while (cache.isCurrent()) LockSupport.parkNanos(1_000_000);
             store.delete("tree/1");
             store.compact(store.put("tree/2", "4"));
-            cable.allow();
+            cable.acceptConnections();
             assertEquals("tree/2", told.poll(30, TimeUnit.SECONDS));
             assertEquals("tree/1 gone", told.poll(30, TimeUnit.SECONDS));
             assertEquals(2, cache.items().size());
@@ -475,9 +475,9 @@ class RecipesTest extends ServerTest {
         try (var cable = new TcpProxy(server.url());
                 var other = Store.connect(cable.url());
                 var presence = new EphemeralKey(other, put("here", "yes"), Duration.ofSeconds(2))) {
-            cable.refuse();
+            cable.rejectConnections();
             while (store.get("here").isPresent()) LockSupport.parkNanos(1_000_000);
-            cable.allow();
+            cable.acceptConnections();
             while (store.get("here").isEmpty()) LockSupport.parkNanos(1_000_000);
         }
         assertTrue(store.get("here").isEmpty());

@@ -2,7 +2,7 @@ package io.actd.simulation.check;
 
 import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.state.StateMachine;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,70 +19,71 @@ public final class AppliedStateChecker {
     /**
      * The parts of a member's state at an index that can be compared quickly.
      *
-     * @param tables hash of leases, members and voters
+     * @param tablesHash hash of leases, members and voters
      */
-    record State(long term, long revision, long compactedRevision, int tables) {
-        static State of(StateMachine machine) {
-            var store = machine.store();
-            int tables = Objects.hash(machine.leases().all(), machine.members().all(), machine.membership());
-            return new State(machine.appliedTerm(), store.revision(), store.compactedRevision(), tables);
+    record State(long term, long revision, long compactedRevision, int tablesHash) {
+        static State of(StateMachine stateMachine) {
+            var store = stateMachine.store();
+            int tablesHash = Objects.hash(
+                    stateMachine.leases().all(), stateMachine.members().all(), stateMachine.membership());
+            return new State(stateMachine.appliedTerm(), store.revision(), store.compactedRevision(), tablesHash);
         }
     }
 
-    private record Seen<T>(T what, String by) {}
+    private record Observation<T>(T value, String member) {}
 
     /** The index and revision up to which a running member was checked. */
-    private record Progress(StateMachine life, long index, long revision) {}
+    private record Progress(StateMachine stateMachine, long index, long revision) {}
 
-    private final List<Machine> machines;
-    private final Consumer<String> violated;
-    private final Map<Long, Seen<State>> states = new HashMap<>(); // by index
-    private final Map<Long, Seen<Integer>> changes = new HashMap<>(); // by revision
-    private final Map<Machine, Progress> last = new HashMap<>();
+    private final List<Host> hosts;
+    private final Consumer<String> onViolation;
+    private final Map<Long, Observation<State>> states = new HashMap<>(); // by index
+    private final Map<Long, Observation<Integer>> changes = new HashMap<>(); // by revision
+    private final Map<Host, Progress> last = new HashMap<>();
 
-    public AppliedStateChecker(List<Machine> machines, Consumer<String> violated) {
-        this.machines = machines;
-        this.violated = violated;
+    public AppliedStateChecker(List<Host> hosts, Consumer<String> onViolation) {
+        this.hosts = hosts;
+        this.onViolation = onViolation;
     }
 
     /** Called after each step of the simulation. */
     public void afterStep() {
-        for (var machine : machines) {
-            var api = machine.api();
+        for (var host : hosts) {
+            var api = host.api();
             if (api == null) continue;
             var state = api.state();
-            var before = last.get(machine);
-            if (before != null && before.life() != state) before = null;
-            if (before == null || before.index() != state.appliedIndex()) look(machine, state, before);
+            var before = last.get(host);
+            if (before != null && before.stateMachine() != state) before = null;
+            if (before == null || before.index() != state.appliedIndex()) check(host, state, before);
         }
     }
 
-    private void look(Machine machine, StateMachine state, @Nullable Progress before) {
-        reached(machine.name(), state.appliedIndex(), State.of(state));
+    private void check(Host host, StateMachine state, @Nullable Progress before) {
+        checkState(host.name(), state.appliedIndex(), State.of(state));
         var store = state.store();
         long from = Math.max(store.compactedRevision(), before == null ? 0 : before.revision()) + 1;
-        lookAtChanges(machine.name(), store, from);
-        last.put(machine, new Progress(state, state.appliedIndex(), store.revision()));
+        checkChanges(host.name(), store, from);
+        last.put(host, new Progress(state, state.appliedIndex(), store.revision()));
     }
 
-    private void lookAtChanges(String name, MvccStore store, long from) {
+    private void checkChanges(String name, MvccStore store, long from) {
         if (from > store.revision()) return;
         var page = store.history(from, store.revision(), key -> true, Integer.MAX_VALUE, Long.MAX_VALUE);
-        for (var changed : page.revisions())
-            changed(name, changed.revision(), changed.events().hashCode());
+        for (var checkRevision : page.revisions())
+            checkRevision(name, checkRevision.revision(), checkRevision.events().hashCode());
     }
 
-    void reached(String name, long index, State state) {
-        var other = states.putIfAbsent(index, new Seen<>(state, name));
-        if (other != null && !other.what().equals(state))
-            violated.accept("STATE_MACHINE_SAFETY at index " + index + " " + name + " has " + state + ", but "
-                    + other.by() + " had " + other.what());
+    void checkState(String name, long index, State state) {
+        var other = states.putIfAbsent(index, new Observation<>(state, name));
+        if (other != null && !other.value().equals(state))
+            onViolation.accept("STATE_MACHINE_SAFETY at index " + index + " " + name + " has " + state + ", but "
+                    + other.member() + " had " + other.value());
     }
 
-    void changed(String name, long revision, int events) {
-        var other = changes.putIfAbsent(revision, new Seen<>(events, name));
-        if (other != null && other.what() != events)
-            violated.accept(
-                    "STATE_MACHINE_SAFETY revision " + revision + " of " + name + " is not that of " + other.by());
+    void checkRevision(String name, long revision, int events) {
+        var other = changes.putIfAbsent(revision, new Observation<>(events, name));
+        if (other != null && other.value() != events)
+            onViolation.accept(
+                    "STATE_MACHINE_SAFETY revision " + revision + " of " + name + " is not that of " + other.member());
     }
 }

@@ -24,63 +24,63 @@ public final class CoverageCounters {
 
     /** How often each kind of event occurred, without kinds that never did. */
     public static Map<CoverageEvent, Long> of(History history, List<LeaseHistory> leases) {
-        var moments = new CoverageCounters();
+        var counters = new CoverageCounters();
         for (var event : history.log())
             if (event.getType() == Event.EventType.DELETE)
-                moments.deletions.add(event.getKv().getModRevision());
-        history.operations().forEach(moments::add);
-        history.watches().forEach(moments::add);
-        leases.forEach(moments::add);
-        return moments.counts;
+                counters.deletions.add(event.getKv().getModRevision());
+        history.operations().forEach(counters::add);
+        history.watches().forEach(counters::add);
+        leases.forEach(counters::add);
+        return counters.counts;
     }
 
-    private void count(CoverageEvent moment) {
-        counts.merge(moment, 1L, Long::sum);
+    private void count(CoverageEvent event) {
+        counts.merge(event, 1L, Long::sum);
     }
 
     private void add(Operation operation) {
         switch (operation.outcome()) {
             case Operation.Unknown unknown -> {
                 boolean reads = operation.request() instanceof RangeRequest || operation.isSerializable();
-                if (!reads) count(CoverageEvent.ANSWER_LOST);
+                if (!reads) count(CoverageEvent.RESPONSE_LOST);
             }
-            case Operation.Refused refused -> {
-                if (operation.request() instanceof TxnRequest) count(CoverageEvent.TXN_REFUSED);
+            case Operation.Failure failure -> {
+                if (operation.request() instanceof TxnRequest) count(CoverageEvent.TXN_REJECTED);
             }
-            case Operation.Answered answered -> answered(operation.request(), operation.isSerializable());
+            case Operation.Success success -> countSuccess(operation.request(), operation.isSerializable());
         }
     }
 
-    private void answered(Message request, boolean serializable) {
-        if (serializable) count(CoverageEvent.SERIALIZABLE_READ_ANSWERED);
-        else if (request instanceof RangeRequest) count(CoverageEvent.READ_ANSWERED);
+    private void countSuccess(Message request, boolean serializable) {
+        if (serializable) count(CoverageEvent.SERIALIZABLE_READ_SERVED);
+        else if (request instanceof RangeRequest) count(CoverageEvent.READ_SERVED);
         else if (request instanceof CompactionRequest compaction) {
             count(CoverageEvent.COMPACTED);
-            if (deletions.contains(compaction.getRevision())) count(CoverageEvent.COMPACTED_AT_A_DELETION);
+            if (deletions.contains(compaction.getRevision())) count(CoverageEvent.COMPACTED_AT_TOMBSTONE);
         }
     }
 
     private void add(History.Watch watch) {
-        boolean begun = false;
-        long begunAt = 0;
-        for (var answer : watch.responses()) {
-            if (answer.getCreated()) {
-                begunAt = answer.getHeader().getRevision();
-                if (begun) count(CoverageEvent.WATCH_RESUMED);
-                else if (watch.from() > begunAt + 1) count(CoverageEvent.WATCH_BEGUN_AHEAD);
-                begun = true;
-            } else if (answer.getCanceled()) {
-                if (answer.getCompactRevision() > 0) count(CoverageEvent.WATCH_OVERTAKEN);
-            } else if (answer.getEventsCount() == 0) {
-                count(CoverageEvent.PROGRESS_TOLD);
-            } else if (firstRevision(answer) <= begunAt) {
+        boolean created = false;
+        long createdRevision = 0;
+        for (var response : watch.responses()) {
+            if (response.getCreated()) {
+                createdRevision = response.getHeader().getRevision();
+                if (created) count(CoverageEvent.WATCH_RESUMED);
+                else if (watch.from() > createdRevision + 1) count(CoverageEvent.WATCH_STARTED_IN_FUTURE);
+                created = true;
+            } else if (response.getCanceled()) {
+                if (response.getCompactRevision() > 0) count(CoverageEvent.WATCH_COMPACTED);
+            } else if (response.getEventsCount() == 0) {
+                count(CoverageEvent.PROGRESS_NOTIFIED);
+            } else if (firstRevision(response) <= createdRevision) {
                 count(CoverageEvent.WATCH_READ_HISTORY);
             }
         }
     }
 
-    private static long firstRevision(WatchResponse answer) {
-        return answer.getEvents(0).getKv().getModRevision();
+    private static long firstRevision(WatchResponse response) {
+        return response.getEvents(0).getKv().getModRevision();
     }
 
     private void add(LeaseHistory lease) {

@@ -7,29 +7,29 @@ public enum CoverageEvent {
     /** Entries of a log were replaced by the leader's (§5.3). */
     ENTRIES_REPLACED,
     /** A store sent by the leader replaced a log (§7). */
-    STORE_INSTALLED,
+    SNAPSHOT_INSTALLED,
     /** A write of unknown outcome: its answer was lost. */
-    ANSWER_LOST,
+    RESPONSE_LOST,
     /** A linearizable read was answered. */
-    READ_ANSWERED,
+    READ_SERVED,
     /** A read from the asked member's own state was answered. */
-    SERIALIZABLE_READ_ANSWERED,
+    SERIALIZABLE_READ_SERVED,
     /** A transaction was refused. */
-    TXN_REFUSED,
+    TXN_REJECTED,
     /** A requested compaction was done. */
     COMPACTED,
     /** Compaction to a revision that deletes a key. */
-    COMPACTED_AT_A_DELETION,
+    COMPACTED_AT_TOMBSTONE,
     /** A watch was resumed after its connection had broken. */
     WATCH_RESUMED,
     /** A watch began at a future revision. */
-    WATCH_BEGUN_AHEAD,
+    WATCH_STARTED_IN_FUTURE,
     /** A watch received changes from before its creation. */
     WATCH_READ_HISTORY,
     /** A watch was cancelled because changes that it had not yet received were compacted. */
-    WATCH_OVERTAKEN,
+    WATCH_COMPACTED,
     /** A watch received a progress notification. */
-    PROGRESS_TOLD,
+    PROGRESS_NOTIFIED,
     /** A lease was renewed. */
     LEASE_RENEWED,
     /** A lease ended by itself. */

@@ -49,17 +49,17 @@ final class WrittenLog {
     }
 
     /** Adds the hard state and the mark of a batch, after its entries. */
-    void addRest(WalBatch batch) {
+    void addMetadata(WalBatch batch) {
         if (batch.hardState() != null) hardState = batch.hardState();
-        var mark = newStart(batch);
-        if (mark == null) return;
+        var snapshot = newStart(batch);
+        if (snapshot == null) return;
         entries.clear();
-        start = mark;
+        start = snapshot;
     }
 
     void add(WalBatch batch) {
         for (var entry : batch.entries()) add(entry.id());
-        addRest(batch);
+        addMetadata(batch);
     }
 
     boolean isRestartedBy(WalBatch batch) {
@@ -68,8 +68,8 @@ final class WrittenLog {
 
     /** The mark of the batch if this log lacks the entry at the mark, so that the log restarts there (§7). */
     private @Nullable EntryId newStart(WalBatch batch) {
-        var mark = batch.snapshot();
-        return mark == null || covers(mark.id()) ? null : mark.id();
+        var snapshot = batch.snapshot();
+        return snapshot == null || covers(snapshot.id()) ? null : snapshot.id();
     }
 
     boolean hasVote(long term, long candidate) {
@@ -77,38 +77,39 @@ final class WrittenLog {
     }
 
     /** A description if {@code next} would set the hard state back; empty if not, or if {@code next} is null. */
-    String goingBackTo(@Nullable HardState next) {
+    String describeRegression(@Nullable HardState next) {
         if (next == null) return "";
-        boolean back = isBehind(next, hardState) || next.commitIndex() < hardState.commitIndex();
-        return back ? "goes back from " + hardState + " to " + next : "";
+        boolean regresses = isBehind(next, hardState) || next.commitIndex() < hardState.commitIndex();
+        return regresses ? "goes back from " + hardState + " to " + next : "";
     }
 
     /**
      * A description of the entries or hard state that a restart has lost; empty if nothing is lost.
      *
-     * @param found the log that was read at the start
-     * @param underWay the last batch, which may have been written completely, partly or not at all
+     * @param recovered the log that was read at the start
+     * @param inFlight the last batch, which may have been written completely, partly or not at all
      */
-    String lostIn(WrittenLog found, @Nullable WalBatch underWay) {
-        if (isBehind(found.hardState, hardState)) return hardState + ", found " + found.hardState;
-        if (underWay != null && found.start.equals(newStart(underWay))) return "";
-        if (found.start.index() < start.index()) return "the start " + start + ", found " + found.start;
-        for (long index = found.start.index(); index < endOfWhatStays(underWay); index++) {
-            if (index > found.lastIndex() || !found.at(index).equals(at(index))) return at(index) + ", found " + found;
+    String describeLoss(WrittenLog recovered, @Nullable WalBatch inFlight) {
+        if (isBehind(recovered.hardState, hardState)) return hardState + ", found " + recovered.hardState;
+        if (inFlight != null && recovered.start.equals(newStart(inFlight))) return "";
+        if (recovered.start.index() < start.index()) return "the start " + start + ", found " + recovered.start;
+        for (long index = recovered.start.index(); index < endOfUnaffectedEntries(inFlight); index++) {
+            if (index > recovered.lastIndex() || !recovered.at(index).equals(at(index)))
+                return at(index) + ", found " + recovered;
         }
         return "";
     }
 
-    private long endOfWhatStays(@Nullable WalBatch underWay) {
+    private long endOfUnaffectedEntries(@Nullable WalBatch inFlight) {
         long end = lastIndex() + 1;
-        if (underWay == null || underWay.entries().isEmpty()) return end;
-        return Math.min(end, underWay.entries().getFirst().index());
+        if (inFlight == null || inFlight.entries().isEmpty()) return end;
+        return Math.min(end, inFlight.entries().getFirst().index());
     }
 
-    private static boolean isBehind(HardState found, HardState durable) {
-        if (found.currentTerm() != durable.currentTerm()) return found.currentTerm() < durable.currentTerm();
-        boolean forgot = durable.votedFor() != 0 && found.votedFor() != durable.votedFor();
-        return forgot || found.commitIndex() < durable.commitIndex();
+    private static boolean isBehind(HardState recovered, HardState durable) {
+        if (recovered.currentTerm() != durable.currentTerm()) return recovered.currentTerm() < durable.currentTerm();
+        boolean lostVote = durable.votedFor() != 0 && recovered.votedFor() != durable.votedFor();
+        return lostVote || recovered.commitIndex() < durable.commitIndex();
     }
 
     @Override

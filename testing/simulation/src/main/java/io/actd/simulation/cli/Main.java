@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {"Runs a cluster under clients and faults by seed, and checks all that was seen."})
 public final class Main implements Callable<Integer> {
-    private static final int DRAWS = 4;
-    private static final long SAY_AGAIN_NANOS = 10_000_000_000L;
-    private static final int SEEDS_OF_A_SCENARIO = 10;
+    private static final int SEEDS_PER_SUBSET = 4;
+    private static final long PROGRESS_INTERVAL_NANOS = 10_000_000_000L;
+    private static final int SEEDS_PER_SCENARIO = 10;
 
     @Option(
             names = "--seed",
@@ -108,9 +108,9 @@ public final class Main implements Callable<Integer> {
             names = "--draw",
             paramLabel = "R",
             description = "printed by --shrink: another seed for the random choices during the run")
-    private @Nullable Long draw;
+    private @Nullable Long runSeed;
 
-    private long saidNanos = System.nanoTime();
+    private long lastProgressNanos = System.nanoTime();
 
     private Main() {}
 
@@ -133,76 +133,76 @@ public final class Main implements Callable<Integer> {
                 lyingDisks ? InjectedBug.LYING_DISKS : noIdentities ? InjectedBug.NO_IDENTITIES : InjectedBug.NONE);
     }
 
-    private void progress(long next) {
-        if (System.nanoTime() - saidNanos < SAY_AGAIN_NANOS) return;
-        saidNanos = System.nanoTime();
+    private void printProgress(long next) {
+        if (System.nanoTime() - lastProgressNanos < PROGRESS_INTERVAL_NANOS) return;
+        lastProgressNanos = System.nanoTime();
         System.err.println(next - seed + " of " + seeds + " seeds");
     }
 
     private boolean runMany() {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         var plans = LongStream.range(seed, seed + seeds)
-                .peek(this::progress)
+                .peek(this::printProgress)
                 .mapToObj(this::plan)
                 .iterator();
         Consumer<Failure> printer = noShrink ? System.out::println : new FailurePrinter(System.out::println);
-        var tally = SimulationRunner.run(plans, threads, twice, printer);
-        System.out.println(tally.summary((System.nanoTime() - begun) / 1e9));
-        System.out.println(tally.settling());
-        System.out.println("faults that took effect: " + tally.faultsByKind());
-        System.out.println("deaths at failpoints: " + tally.deaths());
-        return tally.failures().isEmpty();
+        var summary = SimulationRunner.run(plans, threads, twice, printer);
+        System.out.println(summary.summary((System.nanoTime() - startNanos) / 1e9));
+        System.out.println(summary.recoveryTimes());
+        System.out.println("faults that took effect: " + summary.faultsByKind());
+        System.out.println("deaths at failpoints: " + summary.crashes());
+        return summary.failures().isEmpty();
     }
 
     private static boolean runScenarios() {
         boolean ok = true;
         for (var each : Scenarios.all()) {
-            var performance = ScenarioResult.of(each, SEEDS_OF_A_SCENARIO);
-            System.out.println(performance.summary());
-            performance.failures().forEach(System.out::println);
-            performance.missing().forEach(missing -> System.out.println("  came about too seldom: " + missing));
-            ok &= performance.failures().isEmpty() && performance.missing().isEmpty();
+            var result = ScenarioResult.of(each, SEEDS_PER_SCENARIO);
+            System.out.println(result.summary());
+            result.failures().forEach(System.out::println);
+            result.unmetRequirements().forEach(missing -> System.out.println("  came about too seldom: " + missing));
+            ok &= result.failures().isEmpty() && result.unmetRequirements().isEmpty();
         }
         return ok;
     }
 
     private boolean shrink() {
-        var shrunk = Shrinker.shrink(plan(seed), DRAWS, cut -> System.out.println(cut.arguments()));
+        var shrunk = Shrinker.shrink(plan(seed), SEEDS_PER_SUBSET, subset -> System.out.println(subset.arguments()));
         if (shrunk.isEmpty()) {
             System.out.println("does not fail: " + plan(seed).command());
             return true;
         }
-        var found = shrunk.get();
-        System.out.println("after " + found.runs() + " runs still fails: " + found.what());
-        found.cut()
+        var smallest = shrunk.get();
+        System.out.println("after " + smallest.runs() + " runs still fails: " + smallest.violation());
+        smallest.subset()
                 .faults()
-                .forEach(i -> System.out.println("  " + found.plan().faults().get(i)));
-        System.out.println("replay: " + found.command() + " --trace");
+                .forEach(i -> System.out.println("  " + smallest.plan().faults().get(i)));
+        System.out.println("replay: " + smallest.command() + " --trace");
         return false;
     }
 
     private boolean runOne() {
         var plan = plan(seed);
-        var cut = cut(plan);
-        var left = plan.cut(cut);
+        var subset = subset(plan);
+        var reduced = plan.subset(subset);
         @Nullable Consumer<String> lines = trace ? System.out::println : null;
         if (trace)
-            cut.faults()
+            subset.faults()
                     .forEach(i -> System.out.println(i + ": " + plan.faults().get(i)));
-        var report = Simulation.run(left, lines);
+        var report = Simulation.run(reduced, lines);
         print(report);
         if (!twice) return report.ok();
-        boolean same = Simulation.run(left).hash() == report.hash();
+        boolean same = Simulation.run(reduced).hash() == report.hash();
         System.out.println(same ? "the second run came to the same" : "NOT_DETERMINISTIC");
         return report.ok() && same;
     }
 
-    private PlanSubset cut(Plan plan) {
-        var cut = PlanSubset.none(plan);
-        if (faults != null) cut = cut.withFaults(faults);
-        if (clients >= 0) cut = cut.withClients(clients);
-        if (loadMillis > 0) cut = cut.withLoad(Duration.ofMillis(loadMillis));
-        return draw == null ? cut : cut.withDraw(draw);
+    private PlanSubset subset(Plan plan) {
+        var subset = PlanSubset.whole(plan);
+        if (faults != null) subset = subset.withFaults(faults);
+        if (clients >= 0) subset = subset.withClients(clients);
+        if (loadMillis > 0) subset = subset.withLoad(Duration.ofMillis(loadMillis));
+        return runSeed == null ? subset : subset.withRunSeed(runSeed);
     }
 
     private void print(Report report) {
@@ -213,7 +213,7 @@ public final class Main implements Callable<Integer> {
                 report.virtualNanos() / 1e9,
                 report.steps(),
                 report.operations(),
-                report.answered(),
+                report.succeeded(),
                 report.revision(),
                 report.faults());
         for (var violation : report.violations()) System.out.println("  VIOLATION " + violation);

@@ -5,9 +5,9 @@ import io.actd.protocol.EtcdError;
 
 /** The outcome of a call, as far as the client knows it. */
 public sealed interface CallResult {
-    record Ok(Message response) implements CallResult {}
+    record Success(Message response) implements CallResult {}
 
-    record Refused(EtcdError refusal) implements CallResult {}
+    record Failure(EtcdError error) implements CallResult {}
 
     /** No member served there, so the request was certainly not executed. */
     enum NotSent implements CallResult {

@@ -1,7 +1,7 @@
 package io.actd.simulation.client;
 
 import io.actd.protocol.api.CompactionRequest;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -9,37 +9,37 @@ import java.util.function.LongSupplier;
 
 /** Compacts the store from time to time, but never revisions that the recording watch has not seen. */
 public final class Compactor {
-    private static final long PATIENCE_NANOS = 3_000_000_000L;
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final Recorder recorder;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final SimulatedRpc calls;
+    private final SimulatedRpc rpc;
     private final LongSupplier seenRevision;
     private final long everyNanos;
-    private boolean asking;
+    private boolean inFlight;
     private boolean stopped;
 
     /** @param everyNanos longest time between two compactions */
     public Compactor(
-            List<Machine> machines,
+            List<Host> hosts,
             Recorder recorder,
             RunQueue queue,
             SplittableRandom random,
             LongSupplier seenRevision,
             long everyNanos) {
-        this.machines = machines;
+        this.hosts = hosts;
         this.recorder = recorder;
         this.queue = queue;
         this.random = random;
         this.seenRevision = seenRevision;
         this.everyNanos = everyNanos;
-        this.calls = SimulatedRpc.of("comp", queue, random.split());
+        this.rpc = SimulatedRpc.of("comp", queue, random.split());
     }
 
     public void start() {
-        calls.process().after(random.nextLong(everyNanos), "compact", this::compact);
+        rpc.process().after(random.nextLong(everyNanos), "compact", this::compact);
     }
 
     public void stop() {
@@ -48,7 +48,7 @@ public final class Compactor {
 
     /** True if it is not waiting for an answer. */
     public boolean isIdle() {
-        return !asking;
+        return !inFlight;
     }
 
     private void compact() {
@@ -58,13 +58,13 @@ public final class Compactor {
             start();
             return;
         }
-        var machine = machines.get(random.nextInt(machines.size()));
+        var host = hosts.get(random.nextInt(hosts.size()));
         var request = CompactionRequest.newBuilder().setRevision(revision).build();
-        asking = true;
-        long begun = queue.now();
-        calls.call(machine, request, PATIENCE_NANOS, answer -> {
-            asking = false;
-            recorder.ended(-2, machine.name(), request, begun, answer);
+        inFlight = true;
+        long startNanos = queue.now();
+        rpc.call(host, request, TIMEOUT_NANOS, result -> {
+            inFlight = false;
+            recorder.recordCall(-2, host.name(), request, startNanos, result);
             start();
         });
     }

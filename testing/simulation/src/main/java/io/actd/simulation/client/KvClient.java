@@ -1,7 +1,7 @@
 package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.testkit.check.Operation;
 import java.util.List;
@@ -16,50 +16,51 @@ public final class KvClient {
      * @param burst the most requests before a pause
      * @param pauseNanos longest pause
      */
-    public record Pace(long thinkNanos, int burst, long pauseNanos) {}
+    public record Pacing(long thinkNanos, int burst, long pauseNanos) {}
 
-    private static final long PATIENCE_NANOS = 3_000_000_000L;
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
-    private final int number;
-    private final List<Machine> machines;
+    private final int clientId;
+    private final List<Host> hosts;
     private final Recorder recorder;
     private final LivenessChecker liveness;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final SimulatedRpc calls;
+    private final SimulatedRpc rpc;
     private final Workload workload;
-    private final Pace pace;
+    private final Pacing pacing;
     private int server;
-    private int leftOfBurst;
-    private boolean asking;
+    private int remainingInBurst;
+    private boolean inFlight;
     private boolean stopped;
 
     public KvClient(
-            int number,
-            List<Machine> machines,
+            int clientId,
+            List<Host> hosts,
             Recorder recorder,
             LivenessChecker liveness,
             RunQueue queue,
             SplittableRandom random,
             Workload.Mix mix,
-            Pace pace) {
-        this.number = number;
-        this.machines = machines;
+            Pacing pacing) {
+        this.clientId = clientId;
+        this.hosts = hosts;
         this.recorder = recorder;
         this.liveness = liveness;
         this.queue = queue;
         this.random = random;
-        this.pace = pace;
-        this.calls = SimulatedRpc.of("c" + number, queue, random.split());
-        this.workload = new Workload(number, mix, random.split());
-        this.server = random.nextInt(machines.size());
+        this.pacing = pacing;
+        this.rpc = SimulatedRpc.of("c" + clientId, queue, random.split());
+        this.workload = new Workload(clientId, mix, random.split());
+        this.server = random.nextInt(hosts.size());
     }
 
     /** Begins. */
     public void start() {
-        boolean pauses = leftOfBurst-- <= 0;
-        if (pauses) leftOfBurst = random.nextInt(pace.burst());
-        calls.process().after(random.nextLong(pauses ? pace.pauseNanos() : pace.thinkNanos()), "think", this::ask);
+        boolean pauses = remainingInBurst-- <= 0;
+        if (pauses) remainingInBurst = random.nextInt(pacing.burst());
+        rpc.process()
+                .after(random.nextLong(pauses ? pacing.pauseNanos() : pacing.thinkNanos()), "think", this::sendNext);
     }
 
     /** Sends no more requests. */
@@ -69,21 +70,22 @@ public final class KvClient {
 
     /** True if it is not waiting for an answer. */
     public boolean isIdle() {
-        return !asking;
+        return !inFlight;
     }
 
-    private void ask() {
+    private void sendNext() {
         if (stopped) return;
-        asking = true;
-        var machine = machines.get(server);
+        inFlight = true;
+        var host = hosts.get(server);
         Message request = workload.next();
-        long begun = queue.now();
-        calls.call(machine, request, PATIENCE_NANOS, answer -> {
-            asking = false;
-            recorder.ended(number, machine.name(), request, begun, answer);
-            liveness.ended(machine, begun, answer);
-            if (answer instanceof CallResult.Ok ok) workload.saw(Operation.revision(ok.response()));
-            else server = random.nextInt(machines.size());
+        long startNanos = queue.now();
+        rpc.call(host, request, TIMEOUT_NANOS, result -> {
+            inFlight = false;
+            recorder.recordCall(clientId, host.name(), request, startNanos, result);
+            liveness.onCallCompleted(host, startNanos, result);
+            if (result instanceof CallResult.Success success)
+                workload.observeRevision(Operation.revision(success.response()));
+            else server = random.nextInt(hosts.size());
             start();
         });
     }

@@ -12,7 +12,7 @@ import io.actd.protocol.api.LeaseTimeToLiveResponse;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RangeResponse;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,58 +25,58 @@ import org.jspecify.annotations.Nullable;
  * keeps the lease alive for a while, then revokes it or waits until it has expired.
  */
 public final class LeaseClient {
-    private static final long PATIENCE_NANOS = 2_000_000_000L;
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
     private static final long THINK_NANOS = 2_000_000_000L;
-    private static final long AGAIN_NANOS = 100_000_000L;
-    private static final long LOOK_NANOS = 600_000_000L;
+    private static final long RETRY_NANOS = 100_000_000L;
+    private static final long POLL_NANOS = 600_000_000L;
     /** A member may repeat a keep-alive to the leader for the time T (spec OP-61). */
-    private static final long LONGEST_ON_ITS_WAY_NANOS = 7_000_000_000L;
+    private static final long MAX_KEEP_ALIVE_DELAY_NANOS = 7_000_000_000L;
 
-    private static final int MOST_RENEWALS = 6;
+    private static final int MAX_RENEWALS = 6;
 
     /**
      * The parts of the simulation that all lease clients share.
      *
-     * @param calmSince time since which the same leader has led without faults
-     * @param violated gets broken promises
+     * @param stableSince time since which the same leader has led without faults
+     * @param onViolation gets broken promises
      */
-    public record Surroundings(
-            List<Machine> machines,
+    public record Context(
+            List<Host> hosts,
             Recorder recorder,
             RunQueue queue,
             LeaseResponseChecker.Limits limits,
-            LongSupplier calmSince,
-            Consumer<String> violated) {
+            LongSupplier stableSince,
+            Consumer<String> onViolation) {
         /** @param drift largest error of clocks, e.g. 0.01 for one percent */
-        public static Surroundings of(
-                List<Machine> machines,
+        public static Context of(
+                List<Host> hosts,
                 Recorder recorder,
                 RunQueue queue,
                 double drift,
                 long electionTimeoutNanos,
                 long checkpointNanos,
-                LongSupplier calmSince,
-                Consumer<String> violated) {
+                LongSupplier stableSince,
+                Consumer<String> onViolation) {
             var limits = new LeaseResponseChecker.Limits(1 + drift, 1 - drift, electionTimeoutNanos, checkpointNanos);
-            return new Surroundings(machines, recorder, queue, limits, calmSince, violated);
+            return new Context(hosts, recorder, queue, limits, stableSince, onViolation);
         }
     }
 
-    private final int number;
-    private final Surroundings around;
+    private final int clientId;
+    private final Context context;
     private final SplittableRandom random;
-    private final SimulatedRpc calls;
+    private final SimulatedRpc rpc;
     private int granted;
     private int renewalsLeft;
     private boolean stopped;
-    private @Nullable LeaseResponseChecker held;
+    private @Nullable LeaseResponseChecker current;
 
-    /** @param number distinguishes its operations and keys from those of other clients */
-    public LeaseClient(int number, Surroundings around, SplittableRandom random) {
-        this.number = number;
-        this.around = around;
+    /** @param clientId distinguishes its operations and keys from those of other clients */
+    public LeaseClient(int clientId, Context context, SplittableRandom random) {
+        this.clientId = clientId;
+        this.context = context;
         this.random = random;
-        this.calls = SimulatedRpc.of("l" + number, around.queue(), random.split());
+        this.rpc = SimulatedRpc.of("l" + clientId, context.queue(), random.split());
     }
 
     /** Begins. */
@@ -91,30 +91,30 @@ public final class LeaseClient {
 
     /** True if it holds no lease. */
     public boolean isIdle() {
-        return held == null;
+        return current == null;
     }
 
     private void after(long nanos, Runnable next) {
-        calls.process().after(nanos, "lease", next);
+        rpc.process().after(nanos, "lease", next);
     }
 
-    /** Calls a random member; {@code onAnswer} also gets the times of the call and the answer. */
-    private void ask(Message request, AnswerAt onAnswer) {
-        var machine = around.machines().get(random.nextInt(around.machines().size()));
-        long call = around.queue().now();
-        calls.call(machine, request, PATIENCE_NANOS, answer -> {
-            around.recorder().told(number, machine.name(), request, call, answer);
-            onAnswer.take(answer, call, around.queue().now());
+    /** Calls a random member; {@code onResult} also gets the times of the call and the answer. */
+    private void send(Message request, TimedCallback onResult) {
+        var host = context.hosts().get(random.nextInt(context.hosts().size()));
+        long call = context.queue().now();
+        rpc.call(host, request, TIMEOUT_NANOS, result -> {
+            context.recorder().recordLeaseCall(clientId, host.name(), request, call, result);
+            onResult.accept(result, call, context.queue().now());
         });
     }
 
     @FunctionalInterface
-    private interface AnswerAt {
-        void take(CallResult answer, long callNanos, long returnNanos);
+    private interface TimedCallback {
+        void accept(CallResult result, long callNanos, long returnNanos);
     }
 
-    private void check(String wrong) {
-        if (!wrong.isEmpty()) around.violated().accept(wrong);
+    private void report(String violation) {
+        if (!violation.isEmpty()) context.onViolation().accept(violation);
     }
 
     // ---- getting one
@@ -122,17 +122,18 @@ public final class LeaseClient {
     private void grant() {
         if (stopped) return;
         granted++;
-        long id = (number * 1000L + granted) * (random.nextInt(4) == 0 ? -1 : 1);
+        long id = (clientId * 1000L + granted) * (random.nextInt(4) == 0 ? -1 : 1);
         long ttlSeconds = random.nextInt(4) == 0 ? 20 + random.nextInt(41) : random.nextInt(6);
         var request =
                 LeaseGrantRequest.newBuilder().setID(id).setTTL(ttlSeconds).build();
-        ask(request, (answer, call, end) -> {
-            if (answer instanceof CallResult.Ok ok && ok.response() instanceof LeaseGrantResponse response) {
-                var key = "lease/" + number + "." + granted;
-                var lease = new LeaseResponseChecker(id, key, response.getTTL(), around.limits(), call, end);
-                around.recorder().recordExpirable(id);
-                held = lease;
-                renewalsLeft = random.nextInt(MOST_RENEWALS + 1);
+        send(request, (result, call, finishLease) -> {
+            if (result instanceof CallResult.Success success
+                    && success.response() instanceof LeaseGrantResponse response) {
+                var key = "lease/" + clientId + "." + granted;
+                var lease = new LeaseResponseChecker(id, key, response.getTTL(), context.limits(), call, finishLease);
+                context.recorder().recordExpirable(id);
+                current = lease;
+                renewalsLeft = random.nextInt(MAX_RENEWALS + 1);
                 attach(lease);
             } else {
                 start();
@@ -151,36 +152,36 @@ public final class LeaseClient {
         var request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(ByteString.copyFromUtf8(
-                        "l" + number + "." + granted + " " + key + (lease.isGone() ? " late" : "")))
+                        "l" + clientId + "." + granted + " " + key + (lease.isGone() ? " late" : "")))
                 .setLease(lease.id())
                 .build();
-        ask(request, (answer, call, end) -> {
-            if (isNotFound(answer)) check(lease.seenGone(end));
+        send(request, (result, call, finishLease) -> {
+            if (isNotFound(result)) report(lease.checkGone(finishLease));
             next.run();
         });
     }
 
     /** Checks that the lease stays gone: a keep-alive must not renew it, and no key can be attached to it. */
-    private void afterItsEnd(LeaseResponseChecker lease) {
+    private void checkStaysGone(LeaseResponseChecker lease) {
         keepAlive(lease, () -> {
-            if (random.nextInt(3) == 0) put(lease, lease.key(), this::end);
-            else end();
+            if (random.nextInt(3) == 0) put(lease, lease.key(), this::finishLease);
+            else finishLease();
         });
     }
 
-    private static boolean isNotFound(CallResult answer) {
-        return answer instanceof CallResult.Refused refused && refused.refusal().code() == 5;
+    private static boolean isNotFound(CallResult result) {
+        return result instanceof CallResult.Failure failure && failure.error().code() == 5;
     }
 
     // ---- keeping it
 
     private void hold(LeaseResponseChecker lease) {
-        if (lease.isGone()) afterItsEnd(lease);
-        else if (stopped || renewalsLeft-- <= 0) letGo(lease);
+        if (lease.isGone()) checkStaysGone(lease);
+        else if (stopped || renewalsLeft-- <= 0) release(lease);
         else {
             long wait = lease.ttlNanos() / 5 + random.nextLong(lease.ttlNanos() / 2);
             after(Math.min(wait, 4_000_000_000L), () -> {
-                if (random.nextInt(3) == 0) look(lease, () -> keepAlive(lease, () -> hold(lease)));
+                if (random.nextInt(3) == 0) poll(lease, () -> keepAlive(lease, () -> hold(lease)));
                 else keepAlive(lease, () -> hold(lease));
             });
         }
@@ -188,82 +189,84 @@ public final class LeaseClient {
 
     private void keepAlive(LeaseResponseChecker lease, Runnable next) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build();
-        ask(request, (answer, call, end) -> {
-            if (answer instanceof CallResult.Ok ok && ok.response() instanceof LeaseKeepAliveResponse response)
-                check(response.getTTL() > 0 ? lease.renewed(call, end) : lease.seenGone(end));
-            else lease.tried(call + LONGEST_ON_ITS_WAY_NANOS);
-            after(random.nextLong(AGAIN_NANOS), next);
+        send(request, (result, call, finishLease) -> {
+            if (result instanceof CallResult.Success success
+                    && success.response() instanceof LeaseKeepAliveResponse response)
+                report(response.getTTL() > 0 ? lease.checkRenewed(call, finishLease) : lease.checkGone(finishLease));
+            else lease.onRenewalAttempt(call + MAX_KEEP_ALIVE_DELAY_NANOS);
+            after(random.nextLong(RETRY_NANOS), next);
         });
     }
 
     // ---- letting it go
 
-    private void letGo(LeaseResponseChecker lease) {
-        boolean hurries = stopped && isLong(lease);
+    private void release(LeaseResponseChecker lease) {
+        boolean hurries = stopped && hasLongTtl(lease);
         if (!hurries && random.nextInt(4) != 0) {
-            lookUntilGone(lease);
+            pollUntilGone(lease);
             return;
         }
-        lease.revoke();
-        ask(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (answer, call, end) -> {
-            if (answer instanceof CallResult.Ok || isNotFound(answer)) {
-                check(lease.seenGone(end));
-                afterItsEnd(lease);
-            } else if (isLong(lease)) {
-                after(random.nextLong(AGAIN_NANOS), () -> letGo(lease));
+        lease.onRevokeSent();
+        send(LeaseRevokeRequest.newBuilder().setID(lease.id()).build(), (result, call, finishLease) -> {
+            if (result instanceof CallResult.Success || isNotFound(result)) {
+                report(lease.checkGone(finishLease));
+                checkStaysGone(lease);
+            } else if (hasLongTtl(lease)) {
+                after(random.nextLong(RETRY_NANOS), () -> release(lease));
             } else {
-                lookUntilGone(lease);
+                pollUntilGone(lease);
             }
         });
     }
 
-    private void lookUntilGone(LeaseResponseChecker lease) {
+    private void pollUntilGone(LeaseResponseChecker lease) {
         after(
-                random.nextLong(LOOK_NANOS),
-                () -> look(lease, () -> {
-                    if (lease.isGone()) afterItsEnd(lease);
-                    else if (stopped && isLong(lease)) letGo(lease);
-                    else lookUntilGone(lease);
+                random.nextLong(POLL_NANOS),
+                () -> poll(lease, () -> {
+                    if (lease.isGone()) checkStaysGone(lease);
+                    else if (stopped && hasLongTtl(lease)) release(lease);
+                    else pollUntilGone(lease);
                 }));
     }
 
     /** Whether its life is too long to wait for at the end of the simulation. */
-    private static boolean isLong(LeaseResponseChecker lease) {
+    private static boolean hasLongTtl(LeaseResponseChecker lease) {
         return lease.ttlNanos() > 10_000_000_000L;
     }
 
     /** Asks for the lease's remaining life or for its key. A missing key means nothing, because it may never have been put. */
-    private void look(LeaseResponseChecker lease, Runnable next) {
-        boolean life = random.nextBoolean();
-        Message request = life
+    private void poll(LeaseResponseChecker lease, Runnable next) {
+        boolean timeToLive = random.nextBoolean();
+        Message request = timeToLive
                 ? LeaseTimeToLiveRequest.newBuilder().setID(lease.id()).build()
                 : RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(lease.key()))
                         .build();
-        ask(request, (answer, call, end) -> {
-            if (answer instanceof CallResult.Ok ok) saw(lease, ok.response(), call, end);
+        send(request, (result, call, finishLease) -> {
+            if (result instanceof CallResult.Success success)
+                checkResponse(lease, success.response(), call, finishLease);
             next.run();
         });
     }
 
-    private void saw(LeaseResponseChecker lease, Message response, long call, long end) {
-        long calmSince = around.calmSince().getAsLong();
-        if (response instanceof LeaseTimeToLiveResponse left) {
-            if (left.getTTL() < 0) {
-                check(lease.seenGone(end));
+    private void checkResponse(LeaseResponseChecker lease, Message response, long call, long finishLease) {
+        long stableSince = context.stableSince().getAsLong();
+        if (response instanceof LeaseTimeToLiveResponse ttl) {
+            if (ttl.getTTL() < 0) {
+                report(lease.checkGone(finishLease));
             } else {
-                check(lease.seenAlive(call, calmSince));
-                check(lease.remaining(left.getTTL(), call, end, calmSince));
+                report(lease.checkAlive(call, stableSince));
+                report(lease.checkRemainingTtl(ttl.getTTL(), call, finishLease, stableSince));
             }
         } else if (response instanceof RangeResponse range && range.getCount() > 0) {
-            check(lease.seenAlive(call, calmSince));
+            report(lease.checkAlive(call, stableSince));
         }
     }
 
-    private void end() {
-        var lease = held;
-        if (lease != null) around.recorder().held(lease.story());
-        held = null;
+    private void finishLease() {
+        var lease = current;
+        if (lease != null) context.recorder().recordLease(lease.history());
+        current = null;
         start();
     }
 }

@@ -23,8 +23,8 @@ final class LeaseResponseChecker {
          * By how much the recorded life may exceed the life that a settled leader tells. The leader records only at intervals,
          * does not record a life that ends before the next checkpoint, rounds up, and its commands take a moment.
          */
-        long behindNanos() {
-            return 2 * checkpointNanos + TICK_NANOS + SECOND + MOMENT_NANOS;
+        long checkpointLagNanos() {
+            return 2 * checkpointNanos + TICK_NANOS + SECOND + COMMIT_DELAY_NANOS;
         }
 
         /** After this undisturbed time a leader has recorded the remaining life of each lease. */
@@ -33,15 +33,15 @@ final class LeaseResponseChecker {
         }
     }
 
-    private static final long ALLOWANCE_NANOS = SECOND;
+    private static final long GRACE_NANOS = SECOND;
     private static final long TICK_NANOS = 500_000_000L;
-    private static final long MOMENT_NANOS = 500_000_000L;
+    private static final long COMMIT_DELAY_NANOS = 500_000_000L;
 
     /** An answer with the remaining life. */
-    private record Reading(long seconds, long callNanos, long returnNanos) {}
+    private record TtlSample(long seconds, long callNanos, long returnNanos) {}
 
     /** The longest life that any later answer may tell, unless the lease is renewed. */
-    private record Bound(long lifeNanos, long sinceNanos) {}
+    private record Bound(long remainingNanos, long sinceNanos) {}
 
     private final long id;
     private final String key;
@@ -49,7 +49,7 @@ final class LeaseResponseChecker {
     private final Limits limits;
     private final List<Renewal> renewals = new ArrayList<>();
     private long lastTriedNanos;
-    private @Nullable Reading reading; // the last one since it was renewed
+    private @Nullable TtlSample lastSample; // the last one since it was renewed
     private @Nullable Bound bound; // the lowest since it was renewed
     private boolean revoked;
     private long goneNanos = LeaseHistory.NEVER; // when an answer first said so
@@ -81,95 +81,95 @@ final class LeaseResponseChecker {
     }
 
     /** The client revokes the lease: from now on it may be gone at any time. */
-    void revoke() {
+    void onRevokeSent() {
         revoked = true;
     }
 
     /** A keep-alive has renewed the lease. Returns the broken promise; empty if there is none. */
-    String renewed(long callNanos, long returnNanos) {
+    String checkRenewed(long callNanos, long returnNanos) {
         if (isGone()) return "LEASE_STAYS_GONE renewed at " + returnNanos + ": " + this;
         renewals.add(new Renewal(callNanos, returnNanos));
-        tried(returnNanos);
+        onRenewalAttempt(returnNanos);
         return "";
     }
 
     /** A keep-alive of unknown outcome may have renewed the lease until that time. */
-    void tried(long untilNanos) {
+    void onRenewalAttempt(long untilNanos) {
         lastTriedNanos = Math.max(lastTriedNanos, untilNanos);
-        reading = null;
+        lastSample = null;
         bound = null;
     }
 
     /** An answer said that the lease is gone. Returns the broken promise; empty if there is none (spec L-2). */
-    String seenGone(long returnNanos) {
+    String checkGone(long returnNanos) {
         goneNanos = Math.min(goneNanos, returnNanos);
-        boolean early = !revoked && returnNanos < last().callNanos() + ttlNanos / limits.fastestClock();
+        boolean early = !revoked && returnNanos < lastRenewal().callNanos() + ttlNanos / limits.fastestClock();
         return early ? "LEASE_NOT_EARLY gone at " + returnNanos + ": " + this : "";
     }
 
     /**
      * An answer said that the lease is alive. Returns the broken promise; empty if there is none (spec L-5, L-6).
      *
-     * @param calmSince time since which the same leader has led without faults
+     * @param stableSince time since which the same leader has led without faults
      */
-    String seenAlive(long callNanos, long calmSince) {
+    String checkAlive(long callNanos, long stableSince) {
         if (isGone()) return "LEASE_STAYS_GONE alive at " + callNanos + ": " + this;
-        boolean late = callNanos > latestEnd(calmSince);
-        return late ? "LEASE_NOT_LATE alive at " + callNanos + ", calm since " + calmSince + ": " + this : "";
+        boolean late = callNanos > latestExpiryNanos(stableSince);
+        return late ? "LEASE_NOT_LATE alive at " + callNanos + ", calm since " + stableSince + ": " + this : "";
     }
 
-    private double latestEnd(long calmSince) {
-        double end = Math.max(lastTriedNanos, calmSince) + atMost(ttlNanos + limits.electionTimeoutNanos());
+    private double latestExpiryNanos(long stableSince) {
+        double end = Math.max(lastTriedNanos, stableSince) + maxRealNanos(ttlNanos + limits.electionTimeoutNanos());
         if (bound == null) return end;
-        return Math.min(end, Math.max(bound.sinceNanos(), calmSince) + atMost(bound.lifeNanos()));
+        return Math.min(end, Math.max(bound.sinceNanos(), stableSince) + maxRealNanos(bound.remainingNanos()));
     }
 
-    private double atMost(long lifeNanos) {
-        return (lifeNanos + ALLOWANCE_NANOS) / limits.slowestClock();
+    private double maxRealNanos(long remainingNanos) {
+        return (remainingNanos + GRACE_NANOS) / limits.slowestClock();
     }
 
     /**
      * An answer told the remaining life. Returns the broken promise; empty if there is none (spec L-7, L-16).
      *
-     * @param calmSince as above
+     * @param stableSince as above
      */
-    String remaining(long seconds, long callNanos, long returnNanos, long calmSince) {
-        var now = new Reading(seconds, callNanos, returnNanos);
-        double least = ttlNanos - (returnNanos - last().callNanos()) * limits.fastestClock();
+    String checkRemainingTtl(long seconds, long callNanos, long returnNanos, long stableSince) {
+        var sample = new TtlSample(seconds, callNanos, returnNanos);
+        double minNanos = ttlNanos - (returnNanos - lastRenewal().callNanos()) * limits.fastestClock();
         boolean fits = seconds * SECOND <= ttlNanos + limits.electionTimeoutNanos()
-                && (revoked || (seconds + 1) * SECOND > least);
-        if (!fits) return "LEASE_TRUE_TTL " + now + ": " + this;
+                && (revoked || (seconds + 1) * SECOND > minNanos);
+        if (!fits) return "LEASE_TRUE_TTL " + sample + ": " + this;
         if (callNanos <= lastTriedNanos) return "";
-        boolean grew = (bound != null && seconds * SECOND > bound.lifeNanos()) || standsStill(now, calmSince);
-        if (grew) return "LEASE_NEVER_GROWS " + now + " after " + reading + ", " + bound + ": " + this;
-        reading = now;
-        if (callNanos > calmSince + limits.settledNanos()) lower(now);
+        boolean grew = (bound != null && seconds * SECOND > bound.remainingNanos()) || isTtlStuck(sample, stableSince);
+        if (grew) return "LEASE_NEVER_GROWS " + sample + " after " + lastSample + ", " + bound + ": " + this;
+        lastSample = sample;
+        if (callNanos > stableSince + limits.settledNanos()) lowerBound(sample);
         return "";
     }
 
     /** Whether the remaining life has not fallen as it should since the same leader's last answer. */
-    private boolean standsStill(Reading now, long calmSince) {
-        if (reading == null || reading.callNanos() < calmSince || now.seconds() == 0) return false;
-        double gone = (now.callNanos() - reading.returnNanos()) * limits.slowestClock();
-        return (now.seconds() - reading.seconds() - 1) * SECOND + gone > MOMENT_NANOS;
+    private boolean isTtlStuck(TtlSample sample, long stableSince) {
+        if (lastSample == null || lastSample.callNanos() < stableSince || sample.seconds() == 0) return false;
+        double elapsedNanos = (sample.callNanos() - lastSample.returnNanos()) * limits.slowestClock();
+        return (sample.seconds() - lastSample.seconds() - 1) * SECOND + elapsedNanos > COMMIT_DELAY_NANOS;
     }
 
     /** Lowers the bound: a later leader may give at most the life that is recorded now, plus an election timeout. */
-    private void lower(Reading now) {
-        long most = (now.seconds() + 1) * SECOND + limits.behindNanos() + limits.electionTimeoutNanos();
-        if (bound == null || most < bound.lifeNanos()) bound = new Bound(most, now.returnNanos());
+    private void lowerBound(TtlSample sample) {
+        long maxNanos = (sample.seconds() + 1) * SECOND + limits.checkpointLagNanos() + limits.electionTimeoutNanos();
+        if (bound == null || maxNanos < bound.remainingNanos()) bound = new Bound(maxNanos, sample.returnNanos());
     }
 
-    private Renewal last() {
+    private Renewal lastRenewal() {
         return renewals.getLast();
     }
 
-    LeaseHistory story() {
+    LeaseHistory history() {
         return new LeaseHistory(id, key, ttlNanos, renewals, revoked, lastTriedNanos, goneNanos, LeaseHistory.NEVER);
     }
 
     @Override
     public String toString() {
-        return story().toString();
+        return history().toString();
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.simulation.client;
 
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,103 +12,104 @@ import java.util.function.LongSupplier;
  */
 public final class LivenessChecker {
     /** The longest time in some hundred seeds was three seconds, for an election or a start. */
-    static final Duration CALM_WITHIN = Duration.ofSeconds(8);
+    static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(8);
 
     /**
      * The time that a majority may need: a leader may have to notice that it is cut off, the others that it is silent, with
      * inexact clocks, and votes may split. The longest observed time is shorter.
      */
-    public static final Duration MAJORITY_WITHIN = Duration.ofSeconds(8);
+    public static final Duration MAJORITY_RECOVERY_TIMEOUT = Duration.ofSeconds(8);
 
     private final LongSupplier now;
-    private final LongSupplier calmSince;
-    private final List<Machine> machines;
-    private final Consumer<String> violated;
-    private List<Machine> majority = List.of();
+    private final LongSupplier stableSince;
+    private final List<Host> hosts;
+    private final Consumer<String> onViolation;
+    private List<Host> majority = List.of();
     private long majoritySince;
-    private long lastMissed;
+    private long lastFailedCallNanos;
     private long leader;
 
     /**
-     * @param calmSince time since which there was no fault and no start; changes of leader do not count
-     * @param violated gets broken promises
+     * @param stableSince time since which there was no fault and no start; changes of leader do not count
+     * @param onViolation gets broken promises
      */
-    public LivenessChecker(
-            LongSupplier now, LongSupplier calmSince, List<Machine> machines, Consumer<String> violated) {
+    public LivenessChecker(LongSupplier now, LongSupplier stableSince, List<Host> hosts, Consumer<String> onViolation) {
         this.now = now;
-        this.calmSince = calmSince;
-        this.machines = machines;
-        this.violated = violated;
+        this.stableSince = stableSince;
+        this.hosts = hosts;
+        this.onViolation = onViolation;
     }
 
-    /** From now on these members have no faults and can reach each other, until {@link #majorityEnds}. */
-    public void majority(List<Machine> members) {
+    /** From now on these members have no faults and can reach each other, until {@link #endMajorityCheck}. */
+    public void beginMajorityCheck(List<Host> members) {
         majority = List.copyOf(members);
         majoritySince = now.getAsLong();
-        lastMissed = majoritySince;
+        lastFailedCallNanos = majoritySince;
     }
 
     /** This member starts, has ended, or is about to end: a majority with it needs time to recover again. */
-    public void disturbed(Machine machine) {
-        if (majority.contains(machine)) majoritySince = now.getAsLong();
+    public void recordDisturbance(Host host) {
+        if (majority.contains(host)) majoritySince = now.getAsLong();
     }
 
     /**
      * The process of this member has exited. A member outside the majority may lead, for example until its disk is full: the majority
      * then needs time for an election.
      */
-    public void crashed(Machine machine) {
-        if (machine.memberId() != leader) return;
+    public void onProcessExit(Host host) {
+        if (host.memberId() != leader) return;
         leader = 0;
         majoritySince = now.getAsLong();
     }
 
     /** Ends the majority; returns the time until all calls to it were answered, 0 if none failed. */
-    public long majorityEnds() {
-        long neededNanos = Math.max(0, lastMissed - aloneSince());
+    public long endMajorityCheck() {
+        long neededNanos = Math.max(0, lastFailedCallNanos - majorityFaultFreeSinceNanos());
         majority = List.of();
         return neededNanos;
     }
 
     /** Another member leads than before. */
-    public void ledAnew(long member) {
+    public void onLeaderElected(long member) {
         leader = member;
         long at = now.getAsLong();
-        if (isCalm(at)) violated.accept("LEADER_STAYS another leads, nothing was done since " + untouchedSince());
-        if (isSettled(at)) violated.accept("LEADER_STAYS another leads, nothing changed since " + aloneSince());
+        if (hasRecovered(at))
+            onViolation.accept("LEADER_STAYS another leads, nothing was done since " + faultFreeSinceNanos());
+        if (hasMajorityRecovered(at))
+            onViolation.accept("LEADER_STAYS another leads, nothing changed since " + majorityFaultFreeSinceNanos());
     }
 
     /** A call has ended. */
-    void ended(Machine machine, long begunNanos, CallResult answer) {
-        if (Recorder.isKnown(answer) || !machine.isInService()) return;
-        var what = machine.name() + " asked at " + begunNanos + ": " + answer;
-        if (isCalm(begunNanos))
-            violated.accept("ANSWERS_IN_CALM " + what + ", nothing was done since " + untouchedSince());
-        if (!majority.contains(machine)) return;
-        lastMissed = Math.max(lastMissed, begunNanos);
-        if (isSettled(begunNanos))
-            violated.accept("LIVENESS_OF_MAJORITY " + what + ", left alone since " + aloneSince());
+    void onCallCompleted(Host host, long callNanos, CallResult result) {
+        if (Recorder.isKnown(result) || !host.isInService()) return;
+        var call = host.name() + " asked at " + callNanos + ": " + result;
+        if (hasRecovered(callNanos))
+            onViolation.accept("ANSWERS_IN_CALM " + call + ", nothing was done since " + faultFreeSinceNanos());
+        if (!majority.contains(host)) return;
+        lastFailedCallNanos = Math.max(lastFailedCallNanos, callNanos);
+        if (hasMajorityRecovered(callNanos))
+            onViolation.accept("LIVENESS_OF_MAJORITY " + call + ", left alone since " + majorityFaultFreeSinceNanos());
     }
 
-    private boolean isCalm(long atNanos) {
-        return atNanos >= untouchedSince() + CALM_WITHIN.toNanos();
+    private boolean hasRecovered(long atNanos) {
+        return atNanos >= faultFreeSinceNanos() + RECOVERY_TIMEOUT.toNanos();
     }
 
-    private boolean isSettled(long atNanos) {
-        return !majority.isEmpty() && atNanos >= aloneSince() + MAJORITY_WITHIN.toNanos();
+    private boolean hasMajorityRecovered(long atNanos) {
+        return !majority.isEmpty() && atNanos >= majorityFaultFreeSinceNanos() + MAJORITY_RECOVERY_TIMEOUT.toNanos();
     }
 
-    private long untouchedSince() {
-        return Math.max(calmSince.getAsLong(), slowUntil(machines));
+    private long faultFreeSinceNanos() {
+        return Math.max(stableSince.getAsLong(), slowUntil(hosts));
     }
 
-    private long aloneSince() {
+    private long majorityFaultFreeSinceNanos() {
         return Math.max(majoritySince, slowUntil(majority));
     }
 
-    private static long slowUntil(List<Machine> some) {
-        return some.stream()
-                .mapToLong(machine -> machine.disk().slowUntilNanos())
+    private static long slowUntil(List<Host> candidates) {
+        return candidates.stream()
+                .mapToLong(host -> host.disk().slowUntilNanos())
                 .max()
                 .orElse(0);
     }

@@ -21,19 +21,19 @@ final class OpenWatches {
     /** The id of answers that concern no watch or all watches (spec W-8, W-23). */
     private static final long NO_ID = -1;
 
-    private record Asked(WatchState watching, long id) {}
+    private record PendingCreate(WatchState watch, long id) {}
 
-    private final Deque<Asked> asked = new ArrayDeque<>();
+    private final Deque<PendingCreate> pendingCreates = new ArrayDeque<>();
     private final Map<Long, WatchState> open = new LinkedHashMap<>();
     private final List<Long> cancelled = new ArrayList<>(); // ids, once for each request
     private List<WatchState> closed = new ArrayList<>();
     private long lastAssigned = -1;
 
     /** Creates the request for a new watch with that id. Requests must be sent in the order of these calls. */
-    WatchRequest create(WatchState watching, long id) {
-        asked.add(new Asked(watching, id));
+    WatchRequest create(WatchState watch, long id) {
+        pendingCreates.add(new PendingCreate(watch, id));
         return WatchRequest.newBuilder()
-                .setCreateRequest(watching.create().setWatchId(id))
+                .setCreateRequest(watch.create().setWatchId(id))
                 .build();
     }
 
@@ -51,50 +51,50 @@ final class OpenWatches {
     }
 
     /** The watches that were refused or cancelled since the last call; their client may create them again. */
-    List<WatchState> takeClosed() {
+    List<WatchState> drainClosed() {
         var taken = closed;
         closed = new ArrayList<>();
         return taken;
     }
 
     /** Gives an answer to its watches. Returns the broken promise; empty if there is none. */
-    String took(WatchResponse answer) {
-        if (answer.getCreated()) return created(answer);
-        if (answer.getWatchId() == NO_ID) return all(answer);
-        var watching = open.get(answer.getWatchId());
-        if (watching == null) return "WATCH_OWN_ANSWERS nobody has this id: " + answer;
-        if (!answer.getCanceled()) return watching.took(answer);
-        open.remove(answer.getWatchId());
-        closed.add(watching);
-        boolean unasked = answer.getCompactRevision() == 0 && !cancelled.remove((Long) answer.getWatchId());
-        if (unasked) return "WATCH_GOES_ON nobody cancelled it: " + answer;
-        return watching.took(answer);
+    String onResponse(WatchResponse response) {
+        if (response.getCreated()) return onCreated(response);
+        if (response.getWatchId() == NO_ID) return onProgress(response);
+        var watch = open.get(response.getWatchId());
+        if (watch == null) return "WATCH_OWN_ANSWERS nobody has this id: " + response;
+        if (!response.getCanceled()) return watch.onResponse(response);
+        open.remove(response.getWatchId());
+        closed.add(watch);
+        boolean unrequested = response.getCompactRevision() == 0 && !cancelled.remove((Long) response.getWatchId());
+        if (unrequested) return "WATCH_GOES_ON nobody cancelled it: " + response;
+        return watch.onResponse(response);
     }
 
     /** Checks the answer to a creation (spec W-2, W-4, W-8). */
-    private String created(WatchResponse answer) {
-        var next = asked.poll();
-        if (next == null) return "WATCH_ONE_CREATION nobody asked for it: " + answer;
-        long id = answer.getWatchId();
-        if (answer.getCanceled()) {
-            closed.add(next.watching);
+    private String onCreated(WatchResponse response) {
+        var next = pendingCreates.poll();
+        if (next == null) return "WATCH_ONE_CREATION nobody asked for it: " + response;
+        long id = response.getWatchId();
+        if (response.getCanceled()) {
+            closed.add(next.watch);
             return id == NO_ID && open.containsKey(next.id)
                     ? ""
-                    : "WATCH_REFUSALS " + next.id + " of " + ids() + ": " + answer;
+                    : "WATCH_REFUSALS " + next.id + " of " + ids() + ": " + response;
         }
-        boolean right = next.id == ANY_ID ? id > lastAssigned && !open.containsKey(id) : id == next.id;
-        if (!right) return "WATCH_IDS asked for " + next.id + " with " + ids() + " in use: " + answer;
+        boolean valid = next.id == ANY_ID ? id > lastAssigned && !open.containsKey(id) : id == next.id;
+        if (!valid) return "WATCH_IDS asked for " + next.id + " with " + ids() + " in use: " + response;
         if (next.id == ANY_ID) lastAssigned = id;
-        open.put(id, next.watching);
-        return next.watching.took(answer);
+        open.put(id, next.watch);
+        return next.watch.onResponse(response);
     }
 
     /** Gives requested progress to all watches. Without watches there must be no such answer (spec W-23). */
-    private String all(WatchResponse answer) {
-        if (open.isEmpty()) return "WATCH_OWN_ANSWERS there is no watch: " + answer;
-        for (var watching : open.values()) {
-            var wrong = watching.took(answer);
-            if (!wrong.isEmpty()) return wrong;
+    private String onProgress(WatchResponse response) {
+        if (open.isEmpty()) return "WATCH_OWN_ANSWERS there is no watch: " + response;
+        for (var watch : open.values()) {
+            var violation = watch.onResponse(response);
+            if (!violation.isEmpty()) return violation;
         }
         return "";
     }

@@ -15,7 +15,7 @@ import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestHeader;
 import io.actd.protocol.auth.Permission;
 import io.actd.protocol.auth.UserAddOptions;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -33,18 +33,18 @@ public final class PermissionClient {
     private static final ByteString KEY = ByteString.copyFromUtf8("k/rights");
     private static final UserAddOptions NO_PASSWORD =
             UserAddOptions.newBuilder().setNoPassword(true).build();
-    private static final long PATIENCE_NANOS = 3_000_000_000L;
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
     private static final long PAUSE_NANOS = 400_000_000L;
 
-    private final int number;
-    private final List<Machine> machines;
+    private final int clientId;
+    private final List<Host> hosts;
     private final Recorder recorder;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final Consumer<String> violated;
-    private final SimulatedRpc calls;
+    private final Consumer<String> onViolation;
+    private final SimulatedRpc rpc;
     /** The requests that are needed before the user has its role. */
-    private final Queue<InternalRaftRequest.Builder> preparations = new ArrayDeque<>();
+    private final Queue<InternalRaftRequest.Builder> setupRequests = new ArrayDeque<>();
 
     private int users;
     /** Counts the beginnings and ends of changes. A request is checked only if there was none while it ran. */
@@ -52,36 +52,36 @@ public final class PermissionClient {
 
     private boolean granted;
     private boolean changing;
-    private boolean asking;
+    private boolean inFlight;
     private boolean stopped;
     private int values;
 
     public PermissionClient(
-            int number,
-            List<Machine> machines,
+            int clientId,
+            List<Host> hosts,
             Recorder recorder,
             RunQueue queue,
             SplittableRandom random,
-            Consumer<String> violated) {
-        this.number = number;
-        this.machines = machines;
+            Consumer<String> onViolation) {
+        this.clientId = clientId;
+        this.hosts = hosts;
         this.recorder = recorder;
         this.queue = queue;
         this.random = random;
-        this.violated = violated;
-        this.calls = SimulatedRpc.of("rights", queue, random.split());
+        this.onViolation = onViolation;
+        this.rpc = SimulatedRpc.of("rights", queue, random.split());
     }
 
     /** Begins. */
     public void start() {
-        preparations.add(command()
+        setupRequests.add(command()
                 .setAuthUserAdd(AuthUserAddRequest.newBuilder().setName(ROOT).setOptions(NO_PASSWORD)));
-        preparations.add(command()
+        setupRequests.add(command()
                 .setAuthUserGrantRole(
                         AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT)));
-        preparations.add(command().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
+        setupRequests.add(command().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
         nextUser();
-        administer();
+        scheduleAdminRequest();
     }
 
     /** Sends no more requests. */
@@ -91,7 +91,7 @@ public final class PermissionClient {
 
     /** True if it is not waiting for an answer. */
     public boolean isIdle() {
-        return !changing && !asking;
+        return !changing && !inFlight;
     }
 
     private static InternalRaftRequest.Builder command() {
@@ -109,77 +109,76 @@ public final class PermissionClient {
     private void nextUser() {
         users++;
         granted = false;
-        preparations.add(
+        setupRequests.add(
                 command().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(role())));
-        preparations.add(command()
+        setupRequests.add(command()
                 .setAuthUserAdd(AuthUserAddRequest.newBuilder().setName(user()).setOptions(NO_PASSWORD)));
-        preparations.add(command()
+        setupRequests.add(command()
                 .setAuthUserGrantRole(
                         AuthUserGrantRoleRequest.newBuilder().setUser(user()).setRole(role())));
     }
 
-    private Machine any() {
-        return machines.get(random.nextInt(machines.size()));
+    private Host randomHost() {
+        return hosts.get(random.nextInt(hosts.size()));
     }
 
     private static InternalRaftRequest as(String user, InternalRaftRequest.Builder request) {
         return request.setHeader(RequestHeader.newBuilder().setUsername(user)).build();
     }
 
-    private void administer() {
-        calls.process().after(random.nextLong(PAUSE_NANOS), "rights", () -> {
+    private void scheduleAdminRequest() {
+        rpc.process().after(random.nextLong(PAUSE_NANOS), "rights", () -> {
             if (stopped) return;
             changing = true;
-            var preparation = preparations.peek();
-            if (preparation == null) change();
-            else prepare(preparation);
+            var setupRequest = setupRequests.peek();
+            if (setupRequest == null) togglePermission();
+            else sendSetup(setupRequest);
         });
     }
 
     /** Repeats a request until it is done; an answer that it was done before also counts. */
-    private void prepare(InternalRaftRequest.Builder preparation) {
-        calls.call(any(), as(ROOT, preparation), PATIENCE_NANOS, answer -> {
+    private void sendSetup(InternalRaftRequest.Builder setupRequest) {
+        rpc.call(randomHost(), as(ROOT, setupRequest), TIMEOUT_NANOS, result -> {
             changing = false;
-            boolean done = answer instanceof CallResult.Ok
-                    || (answer instanceof CallResult.Refused refused
-                            && (refused.refusal() == EtcdError.USER_EXISTS
-                                    || refused.refusal() == EtcdError.ROLE_EXISTS));
-            if (done) preparations.remove();
-            if (preparations.isEmpty()) ask();
-            administer();
+            boolean done = result instanceof CallResult.Success
+                    || (result instanceof CallResult.Failure failure
+                            && (failure.error() == EtcdError.USER_EXISTS || failure.error() == EtcdError.ROLE_EXISTS));
+            if (done) setupRequests.remove();
+            if (setupRequests.isEmpty()) scheduleUserRequest();
+            scheduleAdminRequest();
         });
     }
 
-    private void change() {
+    private void togglePermission() {
         changes++;
         boolean grants = !granted;
         var request = command();
         if (grants) {
-            var everything = Permission.newBuilder().setKey(KEY).setPermType(Permission.Type.READWRITE);
+            var readWrite = Permission.newBuilder().setKey(KEY).setPermType(Permission.Type.READWRITE);
             request.setAuthRoleGrantPermission(
-                    AuthRoleGrantPermissionRequest.newBuilder().setName(role()).setPerm(everything));
+                    AuthRoleGrantPermissionRequest.newBuilder().setName(role()).setPerm(readWrite));
         } else {
             request.setAuthRoleRevokePermission(
                     AuthRoleRevokePermissionRequest.newBuilder().setRole(role()).setKey(KEY));
         }
-        calls.call(any(), as(ROOT, request), PATIENCE_NANOS, answer -> {
+        rpc.call(randomHost(), as(ROOT, request), TIMEOUT_NANOS, result -> {
             changing = false;
             changes++;
-            if (answer instanceof CallResult.Ok) granted = grants;
+            if (result instanceof CallResult.Success) granted = grants;
             else nextUser();
-            administer();
+            scheduleAdminRequest();
         });
     }
 
-    private void ask() {
-        calls.process().after(random.nextLong(PAUSE_NANOS / 8), "user", () -> {
-            if (stopped || asking || !preparations.isEmpty()) return;
-            asking = true;
-            boolean may = granted;
+    private void scheduleUserRequest() {
+        rpc.process().after(random.nextLong(PAUSE_NANOS / 8), "user", () -> {
+            if (stopped || inFlight || !setupRequests.isEmpty()) return;
+            inFlight = true;
+            boolean permitted = granted;
             int before = changes;
             boolean settled = !changing;
-            var machine = any();
-            long begun = queue.now();
+            var host = randomHost();
+            long startNanos = queue.now();
             Message request = random.nextBoolean()
                     ? RangeRequest.newBuilder().setKey(KEY).build()
                     : PutRequest.newBuilder()
@@ -190,17 +189,18 @@ public final class PermissionClient {
             if (request instanceof PutRequest put) command.setPut(put);
             else command.setRange((RangeRequest) request);
             var user = user();
-            calls.call(machine, as(user, command), PATIENCE_NANOS, answer -> {
-                asking = false;
-                recorder.ended(number, machine.name(), request, begun, answer);
-                boolean served = answer instanceof CallResult.Ok;
-                boolean denied = answer instanceof CallResult.Refused refused
-                        && refused.refusal() == EtcdError.PERMISSION_DENIED;
-                if (settled && before == changes && (may ? denied : served)) {
-                    violated.accept("RIGHTS " + user + (may ? " may, but was refused" : " may not, but was served")
-                            + " at " + machine.name() + ", asked at " + begun);
+            rpc.call(host, as(user, command), TIMEOUT_NANOS, result -> {
+                inFlight = false;
+                recorder.recordCall(clientId, host.name(), request, startNanos, result);
+                boolean served = result instanceof CallResult.Success;
+                boolean denied =
+                        result instanceof CallResult.Failure failure && failure.error() == EtcdError.PERMISSION_DENIED;
+                if (settled && before == changes && (permitted ? denied : served)) {
+                    onViolation.accept(
+                            "RIGHTS " + user + (permitted ? " may, but was refused" : " may not, but was served")
+                                    + " at " + host.name() + ", asked at " + startNanos);
                 }
-                ask();
+                scheduleUserRequest();
             });
         });
     }

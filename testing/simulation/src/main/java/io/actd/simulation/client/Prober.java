@@ -2,43 +2,42 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import io.actd.protocol.api.PutRequest;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import java.util.SplittableRandom;
 
 /** Repeats a put at one member until it succeeds, each time with another value. */
 public final class Prober {
-    private static final long PATIENCE_NANOS = 2_000_000_000L;
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
     private static final long PAUSE_NANOS = 200_000_000L;
 
     private final int number;
-    private final Machine machine;
+    private final Host host;
     private final PutRequest put;
     private final Recorder recorder;
     private final RunQueue queue;
-    private final SimulatedRpc calls;
+    private final SimulatedRpc rpc;
     private int attempts;
     private boolean succeeded;
 
-    public Prober(
-            int number, Machine machine, PutRequest put, Recorder recorder, RunQueue queue, SplittableRandom random) {
+    public Prober(int number, Host host, PutRequest put, Recorder recorder, RunQueue queue, SplittableRandom random) {
         this.number = number;
-        this.machine = machine;
+        this.host = host;
         this.put = put;
         this.recorder = recorder;
         this.queue = queue;
-        this.calls = SimulatedRpc.of("p-" + machine.name(), queue, random);
+        this.rpc = SimulatedRpc.of("p-" + host.name(), queue, random);
     }
 
     public void start() {
         attempts++;
         var value = put.getValue().concat(ByteString.copyFromUtf8(" no. " + attempts));
         var request = put.toBuilder().setValue(value).build();
-        long begun = queue.now();
-        calls.call(machine, request, PATIENCE_NANOS, answer -> {
-            recorder.ended(number, machine.name(), request, begun, answer);
-            succeeded = answer instanceof CallResult.Ok;
-            if (!succeeded) calls.process().after(PAUSE_NANOS, "again", this::start);
+        long startNanos = queue.now();
+        rpc.call(host, request, TIMEOUT_NANOS, result -> {
+            recorder.recordCall(number, host.name(), request, startNanos, result);
+            succeeded = result instanceof CallResult.Success;
+            if (!succeeded) rpc.process().after(PAUSE_NANOS, "again", this::start);
         });
     }
 

@@ -23,54 +23,54 @@ public final class Recorder {
     private final List<Operation> operations = new ArrayList<>();
     private final List<History.Watch> watches = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
-    private final Set<Long> mayExpire = new HashSet<>();
-    private long answered;
+    private final Set<Long> expirableLeases = new HashSet<>();
+    private long succeeded;
 
     public Recorder(RunQueue queue) {
         this.queue = queue;
     }
 
-    /** As {@link #ended}, but requests about leases are only traced, because their answers say nothing about the store. */
-    void told(int client, String server, Message request, long callNanos, CallResult answer) {
+    /** As {@link #onProcessExit}, but requests about leases are only traced, because their answers say nothing about the store. */
+    void recordLeaseCall(int client, String server, Message request, long callNanos, CallResult result) {
         if (request instanceof PutRequest || request instanceof RangeRequest || request instanceof LeaseRevokeRequest)
-            ended(client, server, request, callNanos, answer);
-        else trace(client, request, answer);
+            recordCall(client, server, request, callNanos, result);
+        else trace(client, request, result);
     }
 
-    void ended(int client, String server, Message request, long callNanos, CallResult answer) {
-        var outcome = outcome(answer);
+    void recordCall(int client, String server, Message request, long callNanos, CallResult result) {
+        var outcome = outcome(result);
         long end = outcome instanceof Operation.Unknown ? Long.MAX_VALUE : queue.now();
         operations.add(new Operation(client, server, request, callNanos, end, outcome));
-        if (outcome instanceof Operation.Answered) answered++;
-        trace(client, request, answer);
+        if (outcome instanceof Operation.Success) succeeded++;
+        trace(client, request, result);
     }
 
-    private void trace(int client, Message request, CallResult answer) {
+    private void trace(int client, Message request, CallResult result) {
         trace(queue, "c" + client, request);
-        if (answer instanceof CallResult.Ok ok) trace(queue, "c" + client, ok.response());
-        else queue.trace().event(queue.now(), "c" + client, "-> " + answer);
+        if (result instanceof CallResult.Success success) trace(queue, "c" + client, success.response());
+        else queue.trace().event(queue.now(), "c" + client, "-> " + result);
     }
 
     /** Adds a message to the trace's hash, and its text if the trace has a reader. */
-    static void trace(RunQueue queue, String who, Message message) {
+    static void trace(RunQueue queue, String client, Message message) {
         var trace = queue.trace();
         trace.mix(message.toByteString().hashCode());
-        if (trace.isRead()) trace.note(queue.now(), who, text(message));
+        if (trace.isPrinting()) trace.note(queue.now(), client, text(message));
     }
 
     /** True if a member has told the outcome of the call. */
-    static boolean isKnown(CallResult answer) {
-        return answer != CallResult.NotSent.INSTANCE && !(outcome(answer) instanceof Operation.Unknown);
+    static boolean isKnown(CallResult result) {
+        return result != CallResult.NotSent.INSTANCE && !(outcome(result) instanceof Operation.Unknown);
     }
 
-    private static Operation.Outcome outcome(CallResult answer) {
-        return switch (answer) {
-            case CallResult.Ok ok -> new Operation.Answered(ok.response());
-            case CallResult.NotSent notSent -> new Operation.Refused("not sent");
+    private static Operation.Outcome outcome(CallResult result) {
+        return switch (result) {
+            case CallResult.Success success -> new Operation.Success(success.response());
+            case CallResult.NotSent notSent -> new Operation.Failure("not sent");
             case CallResult.Unknown unknown -> new Operation.Unknown();
-            case CallResult.Refused refused ->
-                NOT_EXECUTED.contains(refused.refusal().code())
-                        ? new Operation.Refused(refused.refusal().text())
+            case CallResult.Failure failure ->
+                NOT_EXECUTED.contains(failure.error().code())
+                        ? new Operation.Failure(failure.error().text())
                         : new Operation.Unknown();
         };
     }
@@ -81,25 +81,25 @@ public final class Recorder {
     }
 
     /** An answer to a watch, with the present time. */
-    History.Answer heard(WatchResponse answer) {
-        return new History.Answer(queue.now(), answer);
+    History.TimedResponse timestamp(WatchResponse response) {
+        return new History.TimedResponse(queue.now(), response);
     }
 
-    void watched(History.Watch watch) {
+    void recordWatch(History.Watch watch) {
         watches.add(watch);
     }
 
-    void held(LeaseHistory story) {
-        leases.add(story);
+    void recordLease(LeaseHistory lease) {
+        leases.add(lease);
     }
 
     void recordExpirable(long leaseId) {
-        mayExpire.add(leaseId);
+        expirableLeases.add(leaseId);
     }
 
     /** The number of operations with an answer so far. */
-    public long answered() {
-        return answered;
+    public long succeeded() {
+        return succeeded;
     }
 
     public List<Operation> operations() {
@@ -115,7 +115,7 @@ public final class Recorder {
         return leases;
     }
 
-    public Set<Long> mayExpire() {
-        return mayExpire;
+    public Set<Long> expirableLeases() {
+        return expirableLeases;
     }
 }

@@ -27,27 +27,28 @@ import java.util.function.Supplier;
 final class SimulatedApi {
     private SimulatedApi() {}
 
-    static void serve(MemberApi member, Message request, ResponseCallback reply) {
+    static void serve(MemberApi member, Message request, ResponseCallback callback) {
         switch (request) {
             case RangeRequest range -> {
-                if (range.getSerializable()) reply.complete(member.state().range(range));
-                else read(member, () -> member.state().range(range), reply);
+                if (range.getSerializable()) callback.complete(member.state().range(range));
+                else read(member, () -> member.state().range(range), callback);
             }
             case TxnRequest txn
             when RequestChecks.isReadOnly(txn) -> {
                 if (RequestChecks.isSerializable(txn))
-                    reply.complete(member.state().readOnlyTxn(txn));
-                else read(member, () -> member.state().readOnlyTxn(txn), reply);
+                    callback.complete(member.state().readOnlyTxn(txn));
+                else read(member, () -> member.state().readOnlyTxn(txn), callback);
             }
-            case TxnRequest txn -> write(member, command(member).setTxn(txn), reply);
-            case PutRequest put -> write(member, command(member).setPut(put), reply);
-            case DeleteRangeRequest delete -> write(member, command(member).setDeleteRange(delete), reply);
-            case CompactionRequest compaction -> write(member, command(member).setCompaction(compaction), reply);
-            case LeaseGrantRequest grant -> write(member, command(member).setLeaseGrant(grant), reply);
-            case LeaseRevokeRequest revoke -> write(member, command(member).setLeaseRevoke(revoke), reply);
-            case LeaseKeepAliveRequest keepAlive -> member.keepAlive(keepAlive.getID(), reply);
-            case LeaseTimeToLiveRequest ask -> member.timeToLive(ask.getID(), ask.getKeys(), reply);
-            case InternalRaftRequest asUser -> serveUser(member, asUser, reply);
+            case TxnRequest txn -> write(member, command(member).setTxn(txn), callback);
+            case PutRequest put -> write(member, command(member).setPut(put), callback);
+            case DeleteRangeRequest delete -> write(member, command(member).setDeleteRange(delete), callback);
+            case CompactionRequest compaction -> write(member, command(member).setCompaction(compaction), callback);
+            case LeaseGrantRequest grant -> write(member, command(member).setLeaseGrant(grant), callback);
+            case LeaseRevokeRequest revoke -> write(member, command(member).setLeaseRevoke(revoke), callback);
+            case LeaseKeepAliveRequest keepAlive -> member.keepAlive(keepAlive.getID(), callback);
+            case LeaseTimeToLiveRequest timeToLive ->
+                member.timeToLive(timeToLive.getID(), timeToLive.getKeys(), callback);
+            case InternalRaftRequest asUser -> serveUser(member, asUser, callback);
             default ->
                 throw new IllegalArgumentException(
                         request.getDescriptorForType().getFullName());
@@ -59,43 +60,43 @@ final class SimulatedApi {
     }
 
     /** Executes a request with the permissions of the user in its header. */
-    private static void serveUser(MemberApi member, InternalRaftRequest request, ResponseCallback reply) {
+    private static void serveUser(MemberApi member, InternalRaftRequest request, ResponseCallback callback) {
         var state = member.state();
         var user = request.getHeader().getUsername();
         if (!state.members().allows(Feature.USERS)) {
-            reply.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
+            callback.complete(Outcome.failure(EtcdError.NOT_CAPABLE));
         } else if (request.hasRange()) {
             read(
                     member,
                     () -> {
-                        var who = new AuthInfo(user, state.auth().revision());
-                        var refusal = state.checks(who).checkRead(request.getRange());
-                        return refusal == null ? state.range(request.getRange()) : Outcome.failure(refusal);
+                        var authInfo = new AuthInfo(user, state.auth().revision());
+                        var error = state.checks(authInfo).checkRead(request.getRange());
+                        return error == null ? state.range(request.getRange()) : Outcome.failure(error);
                     },
-                    reply);
+                    callback);
         } else {
             var header = RequestHeader.newBuilder()
                     .setID(member.nextRequestId())
                     .setUsername(user)
                     .setAuthRevision(state.auth().revision());
-            write(member, request.toBuilder().setHeader(header), reply);
+            write(member, request.toBuilder().setHeader(header), callback);
         }
     }
 
-    private static void write(MemberApi member, InternalRaftRequest.Builder request, ResponseCallback reply) {
-        member.propose(Command.of(request.build()), reply);
+    private static void write(MemberApi member, InternalRaftRequest.Builder request, ResponseCallback callback) {
+        member.propose(Command.of(request.build()), callback);
     }
 
-    private static void read(MemberApi member, Supplier<Outcome> read, ResponseCallback reply) {
+    private static void read(MemberApi member, Supplier<Outcome> read, ResponseCallback callback) {
         member.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                reply.complete(read.get());
+                callback.complete(read.get());
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                reply.complete(Outcome.failure(refusal));
+            public void reject(EtcdError error) {
+                callback.complete(Outcome.failure(error));
             }
         });
     }

@@ -2,7 +2,7 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.Message;
 import io.actd.protocol.Outcome;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.SplittableRandom;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** Carries the calls of one client to members, and the answers back. Both take time. */
 public final class SimulatedRpc {
-    private static final long USUAL_NANOS = 300_000;
+    private static final long MEAN_LATENCY_NANOS = 300_000;
 
     private final VirtualProcess client;
     private final SplittableRandom random;
@@ -29,63 +29,63 @@ public final class SimulatedRpc {
         return client;
     }
 
-    private long wayNanos() {
-        return USUAL_NANOS / 2 + random.nextLong(USUAL_NANOS);
+    private long latencyNanos() {
+        return MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
     }
 
-    /** Calls a member. {@code onAnswer} runs exactly once, at the latest after {@code patienceNanos}. */
-    public void call(Machine machine, Message request, long patienceNanos, Consumer<CallResult> onAnswer) {
-        var call = new Call(machine, onAnswer);
-        call.patience = client.after(patienceNanos, "timeout", () -> call.end(CallResult.Unknown.INSTANCE));
-        client.after(wayNanos(), "call", () -> call.arrive(request));
+    /** Calls a member. {@code onResult} runs exactly once, at the latest after {@code timeoutNanos}. */
+    public void call(Host host, Message request, long timeoutNanos, Consumer<CallResult> onResult) {
+        var call = new Call(host, onResult);
+        call.cancelTimeout = client.after(timeoutNanos, "timeout", () -> call.complete(CallResult.Unknown.INSTANCE));
+        client.after(latencyNanos(), "call", () -> call.arrive(request));
     }
 
     private final class Call {
-        private final Machine machine;
-        private final Consumer<CallResult> onAnswer;
-        private final Runnable broken = this::broken;
-        private Runnable patience = () -> {};
-        private boolean ended;
+        private final Host host;
+        private final Consumer<CallResult> onResult;
+        private final Runnable onConnectionLost = this::onConnectionLost;
+        private Runnable cancelTimeout = () -> {};
+        private boolean completed;
 
-        Call(Machine machine, Consumer<CallResult> onAnswer) {
-            this.machine = machine;
-            this.onAnswer = onAnswer;
+        Call(Host host, Consumer<CallResult> onResult) {
+            this.host = host;
+            this.onResult = onResult;
         }
 
         void arrive(Message request) {
-            if (!machine.isReached()) return;
-            var api = machine.api();
-            var process = machine.process();
+            if (!host.acceptCall()) return;
+            var api = host.api();
+            var process = host.process();
             if (api == null || process == null) {
-                back(CallResult.NotSent.INSTANCE);
+                respond(CallResult.NotSent.INSTANCE);
                 return;
             }
-            machine.onEnd(broken);
-            process.soon(
+            host.addExitHook(onConnectionLost);
+            process.submit(
                     "api",
                     () -> SimulatedApi.serve(api, request, outcome -> {
-                        machine.notOnEnd(broken);
-                        back(
+                        host.removeExitHook(onConnectionLost);
+                        respond(
                                 switch (outcome) {
-                                    case Outcome.Success ok -> new CallResult.Ok(ok.response());
-                                    case Outcome.Failure refused -> new CallResult.Refused(refused.error());
+                                    case Outcome.Success success -> new CallResult.Success(success.response());
+                                    case Outcome.Failure failure -> new CallResult.Failure(failure.error());
                                 });
                     }));
         }
 
-        private void broken() {
-            back(CallResult.Unknown.INSTANCE);
+        private void onConnectionLost() {
+            respond(CallResult.Unknown.INSTANCE);
         }
 
-        void back(CallResult answer) {
-            client.after(wayNanos(), "answer", () -> end(answer));
+        void respond(CallResult result) {
+            client.after(latencyNanos(), "answer", () -> complete(result));
         }
 
-        void end(CallResult answer) {
-            if (ended) return;
-            ended = true;
-            patience.run();
-            onAnswer.accept(answer);
+        void complete(CallResult result) {
+            if (completed) return;
+            completed = true;
+            cancelTimeout.run();
+            onResult.accept(result);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.actd.protocol.api.WatchProgressRequest;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
@@ -19,49 +19,49 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchClient {
     private static final long RECONNECT_NANOS = 200_000_000;
-    private static final long ASK_NANOS = 4_000_000_000L;
+    private static final long PROGRESS_REQUEST_NANOS = 4_000_000_000L;
     private static final long CANCEL_NANOS = 6_000_000_000L;
-    private static final long AGAIN_NANOS = 500_000_000;
-    private static final long USUAL_READING_NANOS = 200_000;
+    private static final long RETRY_NANOS = 500_000_000;
+    private static final long FAST_READ_NANOS = 200_000;
     /** Few ids, so that a chosen id is sometimes in use already. */
-    private static final int OWN_IDS = 6;
+    private static final int CLIENT_CHOSEN_IDS = 6;
 
-    private static final WatchRequest HOW_FAR = WatchRequest.newBuilder()
+    private static final WatchRequest PROGRESS_REQUEST = WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build();
 
     private final String name;
-    private final List<WatchState> watchings;
-    private final List<Machine> machines;
+    private final List<WatchState> watchStates;
+    private final List<Host> hosts;
     private final RunQueue queue;
     private final SplittableRandom random;
     private final VirtualProcess process;
-    private final long slownessNanos;
-    private final Consumer<String> violated;
+    private final long maxReadNanos;
+    private final Consumer<String> onViolation;
     private OpenWatches watches = new OpenWatches();
     private @Nullable WatchConnection connection;
     private boolean cancels = true;
     private boolean stopped;
 
     /**
-     * @param slownessNanos longest time for reading one batch, 0 for a fast reader
-     * @param violated gets broken promises
+     * @param maxReadNanos longest time for reading one batch, 0 for a fast reader
+     * @param onViolation gets broken promises
      */
     public WatchClient(
             String name,
-            List<WatchState> watchings,
-            long slownessNanos,
-            List<Machine> machines,
+            List<WatchState> watchStates,
+            long maxReadNanos,
+            List<Host> hosts,
             RunQueue queue,
             SplittableRandom random,
-            Consumer<String> violated) {
+            Consumer<String> onViolation) {
         this.name = name;
-        this.watchings = List.copyOf(watchings);
-        this.slownessNanos = slownessNanos;
-        this.machines = machines;
+        this.watchStates = List.copyOf(watchStates);
+        this.maxReadNanos = maxReadNanos;
+        this.hosts = hosts;
         this.queue = queue;
         this.random = random;
-        this.violated = violated;
+        this.onViolation = onViolation;
         this.process = new VirtualProcess(name, queue, 1);
     }
 
@@ -69,12 +69,12 @@ public final class WatchClient {
     public void start() {
         if (stopped) return;
         process.after(random.nextLong(RECONNECT_NANOS), "reconnect", () -> {
-            if (!stopped) connect(machines.get(random.nextInt(machines.size())));
+            if (!stopped) connect(hosts.get(random.nextInt(hosts.size())));
         });
     }
 
     /** Cancels no watch from now on, so that a watch which the member lost is not hidden by a new one. */
-    void cancelNoMore() {
+    void stopCancelling() {
         cancels = false;
     }
 
@@ -82,56 +82,56 @@ public final class WatchClient {
     public void stop() {
         stopped = true;
         var open = connection;
-        if (open != null) open.end();
-        watchings.forEach(WatchState::end);
+        if (open != null) open.close();
+        watchStates.forEach(WatchState::finishRecording);
     }
 
     /** The watches that have not received all their changes of this log. */
-    List<WatchState> lacking(List<Event> log) {
-        return watchings.stream().filter(watching -> watching.lacks(log)).toList();
+    List<WatchState> incompleteWatches(List<Event> log) {
+        return watchStates.stream().filter(watch -> watch.isMissingEvents(log)).toList();
     }
 
-    private void connect(Machine machine) {
-        var made = new WatchConnection(machine, process, this::readingNanos, this::took, this::start, violated);
-        connection = made;
+    private void connect(Host host) {
+        var opened = new WatchConnection(host, process, this::readNanos, this::onResponse, this::start, onViolation);
+        connection = opened;
         watches = new OpenWatches();
-        made.open();
-        for (var watching : watchings) create(made, watching);
-        nowAndThen(made, ASK_NANOS, "how far?", () -> made.send(HOW_FAR));
-        nowAndThen(made, CANCEL_NANOS, "cancel", () -> cancel(made));
+        opened.open();
+        for (var watch : watchStates) create(opened, watch);
+        repeatRandomly(opened, PROGRESS_REQUEST_NANOS, "how far?", () -> opened.send(PROGRESS_REQUEST));
+        repeatRandomly(opened, CANCEL_NANOS, "cancel", () -> cancel(opened));
     }
 
-    private long readingNanos() {
-        return slownessNanos == 0 ? USUAL_READING_NANOS : random.nextLong(slownessNanos);
+    private long readNanos() {
+        return maxReadNanos == 0 ? FAST_READ_NANOS : random.nextLong(maxReadNanos);
     }
 
     /** Repeats an action at random times as long as the connection exists. */
-    private void nowAndThen(WatchConnection on, long nanos, String label, Runnable action) {
+    private void repeatRandomly(WatchConnection stream, long nanos, String label, Runnable action) {
         process.after(random.nextLong(nanos), label, () -> {
-            if (on.isOver()) return;
+            if (stream.isClosed()) return;
             action.run();
-            nowAndThen(on, nanos, label, action);
+            repeatRandomly(stream, nanos, label, action);
         });
     }
 
-    private void create(WatchConnection on, WatchState watching) {
-        if (on.isOver()) return;
-        long id = random.nextBoolean() ? OpenWatches.ANY_ID : 1 + random.nextInt(OWN_IDS);
-        on.send(watches.create(watching, id));
+    private void create(WatchConnection stream, WatchState watch) {
+        if (stream.isClosed()) return;
+        long id = random.nextBoolean() ? OpenWatches.ANY_ID : 1 + random.nextInt(CLIENT_CHOSEN_IDS);
+        stream.send(watches.create(watch, id));
     }
 
-    private void cancel(WatchConnection on) {
+    private void cancel(WatchConnection stream) {
         var ids = watches.ids();
         if (ids.isEmpty() || !cancels) return;
-        on.send(watches.cancel(ids.get(random.nextInt(ids.size()))));
+        stream.send(watches.cancel(ids.get(random.nextInt(ids.size()))));
     }
 
-    private void took(WatchResponse answer) {
-        Recorder.trace(queue, name, answer);
-        var wrong = watches.took(answer);
-        if (!wrong.isEmpty()) violated.accept(wrong);
-        var on = Objects.requireNonNull(connection);
-        for (var closed : watches.takeClosed())
-            process.after(random.nextLong(AGAIN_NANOS), "again", () -> create(on, closed));
+    private void onResponse(WatchResponse response) {
+        Recorder.trace(queue, name, response);
+        var violation = watches.onResponse(response);
+        if (!violation.isEmpty()) onViolation.accept(violation);
+        var stream = Objects.requireNonNull(connection);
+        for (var closed : watches.drainClosed())
+            process.after(random.nextLong(RETRY_NANOS), "again", () -> create(stream, closed));
     }
 }

@@ -6,7 +6,7 @@ import io.actd.actors.watch.WatchStream;
 import io.actd.protocol.EtcdError;
 import io.actd.protocol.api.WatchRequest;
 import io.actd.protocol.api.WatchResponse;
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,113 +22,113 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchConnection implements WatchResponseSink {
     /** Longer than any pause, and longer than the end of a member takes. */
-    private static final long LONGEST_STOP_NANOS = 10_000_000_000L;
+    private static final long MAX_EXIT_DELAY_NANOS = 10_000_000_000L;
 
-    private final Machine machine;
+    private final Host host;
     private final VirtualProcess client;
-    private final LongSupplier readingNanos;
+    private final LongSupplier readNanos;
     private final Consumer<WatchResponse> reader;
     private final Runnable onLost;
-    private final Consumer<String> violated;
-    private final Runnable broken = this::broken;
-    private final Deque<WatchStream.Command> underWay = new ArrayDeque<>();
+    private final Consumer<String> onViolation;
+    private final Runnable onServerExit = this::onServerExit;
+    private final Deque<WatchStream.Command> inFlight = new ArrayDeque<>();
     private @Nullable VirtualProcess server;
     private @Nullable ActorRef<WatchStream.Command> stream;
-    private boolean over;
+    private boolean closed;
 
     /**
-     * @param readingNanos time for reading the next batch
+     * @param readNanos time for reading the next batch
      * @param reader gets each answer
      * @param onLost runs once when the connection breaks, but not if the client ends it
-     * @param violated gets broken promises
+     * @param onViolation gets broken promises
      */
     WatchConnection(
-            Machine machine,
+            Host host,
             VirtualProcess client,
-            LongSupplier readingNanos,
+            LongSupplier readNanos,
             Consumer<WatchResponse> reader,
             Runnable onLost,
-            Consumer<String> violated) {
-        this.machine = machine;
+            Consumer<String> onViolation) {
+        this.host = host;
         this.client = client;
-        this.readingNanos = readingNanos;
+        this.readNanos = readNanos;
         this.reader = reader;
         this.onLost = onLost;
-        this.violated = violated;
+        this.onViolation = onViolation;
     }
 
     void open() {
-        var api = machine.api();
-        var serving = machine.process();
+        var api = host.api();
+        var serving = host.process();
         if (api == null || serving == null) {
-            lost();
+            handleLoss();
             return;
         }
         server = serving;
-        machine.onEnd(broken);
+        host.addExitHook(onServerExit);
         var opened = new CompletableFuture<ActorRef<WatchStream.Command>>();
         opened.thenAccept(ref -> {
             stream = ref;
-            while (!underWay.isEmpty()) ref.tell(underWay.remove());
+            while (!inFlight.isEmpty()) ref.tell(inFlight.remove());
         });
-        serving.soon("api", () -> api.watchHub().tell(new WatchHub.Open(this, opened)));
+        serving.submit("api", () -> api.watchHub().tell(new WatchHub.Open(this, opened)));
     }
 
-    boolean isOver() {
-        return over;
+    boolean isClosed() {
+        return closed;
     }
 
     void send(WatchRequest request) {
-        tell(new WatchStream.Request(request, () -> {}));
+        enqueue(new WatchStream.Request(request, () -> {}));
     }
 
     /** Sends a command. The member's threads may run in any order, so the queue keeps the order of this connection. */
-    private void tell(WatchStream.Command command) {
+    private void enqueue(WatchStream.Command command) {
         var serving = server;
         if (serving == null) return;
-        underWay.add(command);
-        serving.soon("api", () -> {
+        inFlight.add(command);
+        serving.submit("api", () -> {
             var to = stream;
-            if (to != null && !underWay.isEmpty()) to.tell(underWay.remove());
+            if (to != null && !inFlight.isEmpty()) to.tell(inFlight.remove());
         });
     }
 
     @Override
     public void send(List<WatchResponse> responses) {
-        client.after(readingNanos.getAsLong(), "watched", () -> read(responses));
+        client.after(readNanos.getAsLong(), "watched", () -> read(responses));
     }
 
     private void read(List<WatchResponse> responses) {
-        if (over) return;
+        if (closed) return;
         responses.forEach(reader);
-        tell(WatchStream.Delivered.INSTANCE);
+        enqueue(WatchStream.Delivered.INSTANCE);
     }
 
     /** The member ends the stream by itself. It may do so only if it is about to end, or can not read its disk. */
     @Override
-    public void fail(EtcdError refusal) {
-        broken();
+    public void fail(EtcdError error) {
+        onServerExit();
         var serving = server;
-        if (serving == null || machine.diskHasFailed(refusal.text())) return;
-        client.after(LONGEST_STOP_NANOS, "stopped?", () -> {
+        if (serving == null || host.mayHaveFailedOnDisk(error.text())) return;
+        client.after(MAX_EXIT_DELAY_NANOS, "stopped?", () -> {
             if (serving.isAlive() && !serving.isPaused())
-                violated.accept("WATCH_STAYS_OPEN " + machine.name() + " goes on after it ended a stream: " + refusal);
+                onViolation.accept("WATCH_STAYS_OPEN " + host.name() + " goes on after it ended a stream: " + error);
         });
     }
 
-    private void broken() {
-        client.soon("broken", this::lost);
+    private void onServerExit() {
+        client.submit("broken", this::handleLoss);
     }
 
-    private void lost() {
-        if (over) return;
-        end();
+    private void handleLoss() {
+        if (closed) return;
+        close();
         onLost.run();
     }
 
-    void end() {
-        over = true;
-        machine.notOnEnd(broken);
-        tell(WatchStream.Closed.INSTANCE);
+    void close() {
+        closed = true;
+        host.removeExitHook(onServerExit);
+        enqueue(WatchStream.Closed.INSTANCE);
     }
 }

@@ -18,17 +18,17 @@ import java.util.List;
  */
 public final class WatchState {
     /** The keys and kinds of changes that are watched. */
-    public record Wanted(ByteString key, ByteString rangeEnd, boolean puts, boolean deletes, boolean prevKv) {
-        private boolean has(Event event) {
+    public record Filter(ByteString key, ByteString rangeEnd, boolean puts, boolean deletes, boolean prevKv) {
+        private boolean matches(Event event) {
             boolean put = event.getType() == Event.EventType.PUT;
             return (put ? puts : deletes)
                     && KeyRange.contains(key, rangeEnd, event.getKv().getKey());
         }
     }
 
-    private final Wanted wanted;
+    private final Filter filter;
     private final Recorder recorder;
-    private List<History.Answer> answers = new ArrayList<>();
+    private List<History.TimedResponse> responses = new ArrayList<>();
     /** First revision of the record; 0 for "from now on" until the revision is known. */
     private long from;
 
@@ -37,8 +37,8 @@ public final class WatchState {
     private long start;
 
     /** @param from first revision wanted, 0 for "from now on" */
-    public WatchState(Wanted wanted, long from, Recorder recorder) {
-        this.wanted = wanted;
+    public WatchState(Filter filter, long from, Recorder recorder) {
+        this.filter = filter;
         this.recorder = recorder;
         this.from = from;
         this.next = from;
@@ -51,18 +51,18 @@ public final class WatchState {
 
     /** All events in the record so far; complete only if no compaction ended the record. */
     public List<Event> events() {
-        return answers.stream()
-                .flatMap(answer -> answer.response().getEventsList().stream())
+        return responses.stream()
+                .flatMap(timed -> timed.response().getEventsList().stream())
                 .toList();
     }
 
     /** Whether {@code log} has an event of this watch that has not come yet. */
-    boolean lacks(List<Event> log) {
+    boolean isMissingEvents(List<Event> log) {
         if (next == 0) return true; // not even its creation was answered
         for (int last = log.size() - 1; last >= 0; last--) {
             var event = log.get(last);
             if (event.getKv().getModRevision() < next) return false;
-            if (wanted.has(event)) return true;
+            if (filter.matches(event)) return true;
         }
         return false;
     }
@@ -71,10 +71,10 @@ public final class WatchState {
     public String toString() {
         return "the watch of %s to %s, puts %s, deletes %s, from %d"
                 .formatted(
-                        TextFormat.escapeBytes(wanted.key()),
-                        TextFormat.escapeBytes(wanted.rangeEnd()),
-                        wanted.puts(),
-                        wanted.deletes(),
+                        TextFormat.escapeBytes(filter.key()),
+                        TextFormat.escapeBytes(filter.rangeEnd()),
+                        filter.puts(),
+                        filter.deletes(),
                         next);
     }
 
@@ -82,32 +82,32 @@ public final class WatchState {
     WatchCreateRequest.Builder create() {
         start = next;
         var create = WatchCreateRequest.newBuilder()
-                .setKey(wanted.key())
-                .setRangeEnd(wanted.rangeEnd())
+                .setKey(filter.key())
+                .setRangeEnd(filter.rangeEnd())
                 .setStartRevision(start)
                 .setProgressNotify(true)
-                .setPrevKv(wanted.prevKv());
-        if (!wanted.puts()) create.addFilters(FilterType.NOPUT);
-        if (!wanted.deletes()) create.addFilters(FilterType.NODELETE);
+                .setPrevKv(filter.prevKv());
+        if (!filter.puts()) create.addFilters(FilterType.NOPUT);
+        if (!filter.deletes()) create.addFilters(FilterType.NODELETE);
         return create;
     }
 
     /** Takes an answer to this watch or to its whole stream. Returns the broken promise; empty if there is none. */
-    String took(WatchResponse answer) {
-        answers.add(recorder.heard(answer));
-        long revision = answer.getHeader().getRevision();
-        if (answer.getCreated()) {
+    String onResponse(WatchResponse response) {
+        responses.add(recorder.timestamp(response));
+        long revision = response.getHeader().getRevision();
+        if (response.getCreated()) {
             if (next == 0) {
                 from = revision + 1;
                 next = from;
             }
-        } else if (answer.getCompactRevision() > 0) {
-            end();
-            from = Math.max(next, answer.getCompactRevision());
+        } else if (response.getCompactRevision() > 0) {
+            finishRecording();
+            from = Math.max(next, response.getCompactRevision());
             next = from;
-        } else if (answer.getEventsCount() > 0) {
-            next = answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision() + 1;
-        } else if (!answer.getCanceled()) {
+        } else if (response.getEventsCount() > 0) {
+            next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+        } else if (!response.getCanceled()) {
             next = Math.max(next, revision + 1); // after a progress note, all changes up to it have come
             if (revision < start) return "WATCH_NOTES_BEGIN_AT_START told of " + revision + " before " + start; // W-22
         }
@@ -115,9 +115,9 @@ public final class WatchState {
     }
 
     /** Gives its record to the recorder, and begins a new one. */
-    void end() {
-        recorder.watched(new History.Watch(
-                wanted.key(), wanted.rangeEnd(), from, wanted.puts(), wanted.deletes(), wanted.prevKv(), answers));
-        answers = new ArrayList<>();
+    void finishRecording() {
+        recorder.recordWatch(new History.Watch(
+                filter.key(), filter.rangeEnd(), from, filter.puts(), filter.deletes(), filter.prevKv(), responses));
+        responses = new ArrayList<>();
     }
 }

@@ -2,13 +2,13 @@ package io.actd.simulation.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.actd.testkit.check.KeyRange;
 import io.actd.protocol.api.Compare;
 import io.actd.protocol.api.DeleteRangeRequest;
 import io.actd.protocol.api.PutRequest;
 import io.actd.protocol.api.RangeRequest;
 import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
+import io.actd.testkit.check.KeyRange;
 import java.util.SplittableRandom;
 
 /** Random requests of one client; every value is put once. */
@@ -16,20 +16,20 @@ public final class Workload {
     /** The kind of requests that a client mostly sends. */
     public enum Mix {
         /** All kinds of requests. */
-        USUAL,
+        MIXED,
         /** Puts, large ones among them, and deletes. */
         WRITES,
         /** Puts, and reads of the same keys. */
         READS,
         /** Transactions whose last operation fails. */
-        DOOMED_TXNS,
+        FAILING_TXNS,
         /** Puts, some larger than the rest of a log segment, or than a whole segment. */
         LARGE
     }
 
     private static final int KEYS = 12;
-    private static final int LARGEST = 40_000;
-    private static final long FAR_AWAY = 1_000_000_000;
+    private static final int MAX_VALUE_BYTES = 40_000;
+    private static final long FUTURE_REVISION_OFFSET = 1_000_000_000;
 
     private final int client;
     private final Mix mix;
@@ -44,27 +44,27 @@ public final class Workload {
     }
 
     /** Records a revision from an answer. */
-    void saw(long revision) {
+    void observeRevision(long revision) {
         seenRevision = Math.max(seenRevision, revision);
     }
 
     Message next() {
         return switch (mix) {
-            case USUAL -> usual();
-            case WRITES -> random.nextInt(8) == 0 ? usual() : random.nextInt(4) == 0 ? delete() : put();
+            case MIXED -> mixed();
+            case WRITES -> random.nextInt(8) == 0 ? mixed() : random.nextInt(4) == 0 ? delete() : put();
             case READS -> random.nextInt(3) == 0 ? put() : get();
-            case DOOMED_TXNS -> random.nextBoolean() ? usual() : doomed();
-            case LARGE -> random.nextInt(3) == 0 ? usual() : large();
+            case FAILING_TXNS -> random.nextBoolean() ? mixed() : failingTxn();
+            case LARGE -> random.nextInt(3) == 0 ? mixed() : large();
         };
     }
 
-    private Message usual() {
+    private Message mixed() {
         return switch (random.nextInt(16)) {
-            case 0 -> all(random.nextBoolean());
+            case 0 -> rangeOfAllKeys(random.nextBoolean());
             case 1, 2, 3 -> get();
             case 4, 5 ->
                 RangeRequest.newBuilder().setKey(key()).setSerializable(true).build();
-            case 6 -> past();
+            case 6 -> historicalRange();
             case 7, 8 -> delete();
             case 9, 10, 11 -> txn();
             case 12 -> readOnlyTxn();
@@ -76,7 +76,7 @@ public final class Workload {
         return RangeRequest.newBuilder().setKey(key()).build();
     }
 
-    private RangeRequest all(boolean serializable) {
+    private RangeRequest rangeOfAllKeys(boolean serializable) {
         return RangeRequest.newBuilder()
                 .setKey(KeyRange.ZERO)
                 .setRangeEnd(KeyRange.ZERO)
@@ -85,18 +85,18 @@ public final class Workload {
                 .build();
     }
 
-    private RangeRequest past() {
-        return past(all(false));
+    private RangeRequest historicalRange() {
+        return historicalRange(rangeOfAllKeys(false));
     }
 
-    private RangeRequest past(RangeRequest range) {
+    private RangeRequest historicalRange(RangeRequest range) {
         long back = Math.min(seenRevision - 1, random.nextInt(10));
         return range.toBuilder().setRevision(seenRevision - back).build();
     }
 
     /** A read in a writing txn, sometimes of a past revision, which only some members may have compacted (faults D6). */
     private RequestOp range(RangeRequest present) {
-        var range = random.nextInt(3) == 0 ? past(present) : present;
+        var range = random.nextInt(3) == 0 ? historicalRange(present) : present;
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
@@ -119,8 +119,8 @@ public final class Workload {
 
     private PutRequest large() {
         var put = put();
-        int most = random.nextInt(50) == 0 ? LARGEST : LARGEST / 8;
-        var more = ByteString.copyFromUtf8("x".repeat(random.nextInt(most)));
+        int maxBytes = random.nextInt(50) == 0 ? MAX_VALUE_BYTES : MAX_VALUE_BYTES / 8;
+        var more = ByteString.copyFromUtf8("x".repeat(random.nextInt(maxBytes)));
         return put.toBuilder().setValue(put.getValue().concat(more)).build();
     }
 
@@ -146,7 +146,7 @@ public final class Workload {
         if (random.nextInt(3) == 0)
             txn.addSuccess(RequestOp.newBuilder().setRequestTxn(nested(put)))
                     .addFailure(RequestOp.newBuilder().setRequestTxn(nested(deleted)));
-        return txn.addSuccess(range(all(false)))
+        return txn.addSuccess(range(rangeOfAllKeys(false)))
                 .addFailure(range(RangeRequest.newBuilder().setKey(key()).build()))
                 .build();
     }
@@ -161,7 +161,7 @@ public final class Workload {
                         .setRequestRange(RangeRequest.newBuilder().setKey(changed)))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(otherThan(changed))))
                 .addFailure(RequestOp.newBuilder().setRequestDeleteRange(delete(otherThan(changed))))
-                .addFailure(RequestOp.newBuilder().setRequestRange(all(false)))
+                .addFailure(RequestOp.newBuilder().setRequestRange(rangeOfAllKeys(false)))
                 .build();
     }
 
@@ -174,9 +174,9 @@ public final class Workload {
     }
 
     /** Puts two keys, and reads a revision that does not exist: neither put may ever be visible (faults D5). */
-    private TxnRequest doomed() {
+    private TxnRequest failingTxn() {
         var first = key();
-        var future = all(false).toBuilder().setRevision(seenRevision + FAR_AWAY);
+        var future = rangeOfAllKeys(false).toBuilder().setRevision(seenRevision + FUTURE_REVISION_OFFSET);
         return TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(first)))
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put(otherThan(first))))
@@ -189,7 +189,7 @@ public final class Workload {
         return TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestRange(RangeRequest.newBuilder().setKey(key()).setSerializable(serializable)))
-                .addSuccess(RequestOp.newBuilder().setRequestRange(all(serializable)))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(rangeOfAllKeys(serializable)))
                 .build();
     }
 

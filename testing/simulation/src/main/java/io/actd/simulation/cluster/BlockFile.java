@@ -16,7 +16,7 @@ final class BlockFile {
     private static final int BLOCK_BYTES = 512;
     private static final int CRC_BYTES = 4;
     private static final int LENGTH_BYTES = 4;
-    private static final int ROOM_BYTES = BLOCK_BYTES - CRC_BYTES;
+    private static final int PAYLOAD_BYTES = BLOCK_BYTES - CRC_BYTES;
 
     private final DiskFile file;
     private long endBytes;
@@ -39,17 +39,17 @@ final class BlockFile {
         var first = block(endBytes);
         if (first == null) return null;
         int length = first.getInt();
-        if (length < 0) throw damaged(endBytes, "length " + length);
+        if (length < 0) throw corrupt(endBytes, "length " + length);
         var record = new byte[length];
-        int got = Math.min(length, first.remaining());
-        first.get(record, 0, got);
+        int copied = Math.min(length, first.remaining());
+        first.get(record, 0, copied);
         long at = endBytes + BLOCK_BYTES;
-        for (; got < length; at += BLOCK_BYTES) {
+        for (; copied < length; at += BLOCK_BYTES) {
             var block = block(at);
             if (block == null) return null;
-            int part = Math.min(length - got, ROOM_BYTES);
-            block.get(record, got, part);
-            got += part;
+            int part = Math.min(length - copied, PAYLOAD_BYTES);
+            block.get(record, copied, part);
+            copied += part;
         }
         endBytes = at;
         return record;
@@ -62,26 +62,26 @@ final class BlockFile {
         while (into.hasRemaining() && file.read(into, position + into.position()) > 0) {}
         if (into.hasRemaining() || Arrays.equals(bytes, new byte[BLOCK_BYTES])) return null;
         var block = into.flip();
-        if (block.getInt() != crc(bytes)) throw damaged(position, "checksum mismatch");
+        if (block.getInt() != crc(bytes)) throw corrupt(position, "checksum mismatch");
         return block;
     }
 
-    private static IOException damaged(long position, String why) {
-        return new IOException("damaged at byte " + position + ": " + why);
+    private static IOException corrupt(long position, String reason) {
+        return new IOException("damaged at byte " + position + ": " + reason);
     }
 
     /** Appends a record. It is durable only after {@link #sync}. */
     void append(byte[] record) throws IOException {
-        int blocks = (LENGTH_BYTES + record.length + ROOM_BYTES - 1) / ROOM_BYTES;
+        int blocks = (LENGTH_BYTES + record.length + PAYLOAD_BYTES - 1) / PAYLOAD_BYTES;
         var to = ByteBuffer.allocate(blocks * BLOCK_BYTES);
-        var from = ByteBuffer.allocate(blocks * ROOM_BYTES)
+        var from = ByteBuffer.allocate(blocks * PAYLOAD_BYTES)
                 .putInt(record.length)
                 .put(record)
                 .rewind();
         var block = new byte[BLOCK_BYTES];
         while (from.hasRemaining()) {
-            from.get(block, CRC_BYTES, ROOM_BYTES);
-            to.putInt(crc(block)).put(block, CRC_BYTES, ROOM_BYTES);
+            from.get(block, CRC_BYTES, PAYLOAD_BYTES);
+            to.putInt(crc(block)).put(block, CRC_BYTES, PAYLOAD_BYTES);
         }
         file.write(new ByteBuffer[] {to.flip()}, endBytes);
         endBytes += to.limit();
@@ -89,7 +89,7 @@ final class BlockFile {
 
     private static int crc(byte[] block) {
         var crc = new CRC32C();
-        crc.update(block, CRC_BYTES, ROOM_BYTES);
+        crc.update(block, CRC_BYTES, PAYLOAD_BYTES);
         return (int) crc.getValue();
     }
 

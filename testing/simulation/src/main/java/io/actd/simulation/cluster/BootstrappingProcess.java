@@ -23,100 +23,104 @@ import java.util.stream.Collectors;
  * BootstrapProtocol} and the answers of the other members. Only the questions are simulated; they use links that may be cut.
  */
 final class BootstrappingProcess {
-    private static final long ASK_AGAIN_NANOS = 100_000_000L;
-    private static final long ANSWER_NANOS = 1_000_000L;
+    private static final long QUERY_INTERVAL_NANOS = 100_000_000L;
+    private static final long ROUND_TRIP_NANOS = 1_000_000L;
 
     /** The other machines, and the links to them. */
-    interface Others {
-        List<Machine> all();
+    interface Peers {
+        List<Host> all();
 
-        boolean reach(Machine from, Machine to);
+        boolean canReach(Host from, Host to);
     }
 
-    private final Machine self;
+    private final Host self;
     private final MemberConfig flags;
     private final VirtualProcess process;
-    private final Others others;
+    private final Peers peers;
     private final DiskIdentity disk;
-    private final boolean takesAnyDisk;
-    private final BootstrapProtocol founding;
-    private final Runnable beginAnew;
-    private final BiConsumer<MemberConfig, Incarnation> arrived;
-    private final Set<Machine> asked = new HashSet<>();
+    private final boolean ignoresDiskIdentity;
+    private final BootstrapProtocol protocol;
+    private final Runnable resetDisk;
+    private final BiConsumer<MemberConfig, Incarnation> onBootstrapped;
+    private final Set<Host> pendingQueries = new HashSet<>();
     /** The id of the member that this disk is to replace, 0 until that is known. */
-    private long seat;
+    private long replacedMemberId;
 
-    private boolean over;
+    private boolean done;
 
     /**
      * @param flags from the command line, with its id among the founders
-     * @param takesAnyDisk whether it begins at once where it had to ask for its place again
-     * @param beginAnew called if the member needs another disk
-     * @param arrived gets, once, the member's configuration and the history of its cluster
+     * @param ignoresDiskIdentity whether it begins at once where it had to ask for its place again
+     * @param resetDisk called if the member needs another disk
+     * @param onBootstrapped gets, once, the member's configuration and the history of its cluster
      */
     BootstrappingProcess(
-            Machine self,
+            Host self,
             MemberConfig flags,
             VirtualProcess process,
-            Others others,
+            Peers peers,
             DiskIdentity disk,
-            boolean takesAnyDisk,
-            Runnable beginAnew,
-            BiConsumer<MemberConfig, Incarnation> arrived) {
+            boolean ignoresDiskIdentity,
+            Runnable resetDisk,
+            BiConsumer<MemberConfig, Incarnation> onBootstrapped) {
         this.self = self;
         this.flags = flags;
         this.process = process;
-        this.others = others;
+        this.peers = peers;
         this.disk = disk;
-        this.takesAnyDisk = takesAnyDisk;
-        this.beginAnew = beginAnew;
-        this.arrived = arrived;
-        var founders = flags.initialMembers().stream().map(Member::getID).collect(Collectors.toSet());
-        this.founding = new BootstrapProtocol(flags.clusterId(), flags.self().getID(), disk.disk(), founders);
+        this.ignoresDiskIdentity = ignoresDiskIdentity;
+        this.resetDisk = resetDisk;
+        this.onBootstrapped = onBootstrapped;
+        var initialMemberIds =
+                flags.initialMembers().stream().map(Member::getID).collect(Collectors.toSet());
+        this.protocol = new BootstrapProtocol(flags.clusterId(), flags.self().getID(), disk.disk(), initialMemberIds);
     }
 
     /** The answer to other members. */
-    DescribeResponse answer() {
-        return isFounder() ? founding.response() : NotReady.INSTANCE;
+    DescribeResponse response() {
+        return isInitialMember() ? protocol.response() : NotReady.INSTANCE;
     }
 
-    private boolean isFounder() {
+    private boolean isInitialMember() {
         return flags.initialMembers().stream()
                 .anyMatch(member -> member.getID() == flags.self().getID());
     }
 
-    void ask() {
-        if (isFounder() && founding.isBootstrapped()) {
-            over = true;
+    void query() {
+        if (isInitialMember() && protocol.isBootstrapped()) {
+            done = true;
             // A real founder passes the wall-clock time; here all founders use the same constant.
-            arrived.accept(flags, founding.incarnation(1));
+            onBootstrapped.accept(flags, protocol.incarnation(1));
         }
-        if (over) return;
-        for (var other : others.all()) if (other != self && asked.add(other)) ask(other);
-        process.after(ASK_AGAIN_NANOS, "ask", this::ask);
+        if (done) return;
+        for (var peer : peers.all()) if (peer != self && pendingQueries.add(peer)) query(peer);
+        process.after(QUERY_INTERVAL_NANOS, "ask", this::query);
     }
 
-    private void ask(Machine other) {
-        int round = founding.round();
-        long about = seat == 0 ? flags.self().getID() : seat;
-        long replacement = seat == 0 ? 0 : disk.disk();
-        process.after(ANSWER_NANOS, "asked", () -> {
-            asked.remove(other);
-            var its = other.process();
-            if (its == null || its.isPaused() || !others.reach(self, other) || !others.reach(other, self)) return;
-            hear(round, other.describe(about, replacement));
+    private void query(Host peer) {
+        int round = protocol.round();
+        long memberId = replacedMemberId == 0 ? flags.self().getID() : replacedMemberId;
+        long replacement = replacedMemberId == 0 ? 0 : disk.disk();
+        process.after(ROUND_TRIP_NANOS, "asked", () -> {
+            pendingQueries.remove(peer);
+            var peerProcess = peer.process();
+            if (peerProcess == null
+                    || peerProcess.isPaused()
+                    || !peers.canReach(self, peer)
+                    || !peers.canReach(peer, self)) return;
+            onResponse(round, peer.describe(memberId, replacement));
         });
     }
 
-    private void hear(int round, DescribeResponse answer) {
-        if (over) return;
-        switch (answer) {
+    private void onResponse(int round, DescribeResponse response) {
+        if (done) return;
+        switch (response) {
             case NotReady notReady -> {}
             case Starting starting -> {}
-            case Bootstrapping other -> founding.onResponse(round, other);
+            case Bootstrapping peer -> protocol.onResponse(round, peer);
             case Described described -> {
-                founding.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
-                if (!founding.isBootstrapped() || !isFounder()) join(described);
+                protocol.onPeerBootstrapped(described.cluster().incarnation().initialDisks());
+                if (!protocol.isBootstrapped() || !isInitialMember()) join(described);
             }
         }
     }
@@ -124,21 +128,21 @@ final class BootstrappingProcess {
     private void join(Described described) {
         var running = described.cluster();
         var urls = flags.self().getPeerURLsList();
-        var own = running.members().stream()
+        var registered = running.members().stream()
                 .filter(member -> member.getPeerURLsList().equals(urls))
                 .findFirst();
-        if (own.isEmpty()) return;
-        var standing = running.diskStatus(own.get(), disk.disk());
-        switch (takesAnyDisk && standing == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : standing) {
+        if (registered.isEmpty()) return;
+        var standing = running.diskStatus(registered.get(), disk.disk());
+        switch (ignoresDiskIdentity && standing == DiskStatus.MISMATCH ? DiskStatus.REGISTERED : standing) {
             case REGISTERED, FIRST -> {
-                over = true;
-                var its = Machine.joining(flags, own.get().getID(), running.members());
-                arrived.accept(its, running.incarnation());
+                done = true;
+                var config = Host.joining(flags, registered.get().getID(), running.members());
+                onBootstrapped.accept(config, running.incarnation());
             }
             case AWAITING_REGISTRATION, MISMATCH -> {
-                over = described.replacementRemoved();
-                seat = own.get().getID();
-                if (over) beginAnew.run();
+                done = described.replacementRemoved();
+                replacedMemberId = registered.get().getID();
+                if (done) resetDisk.run();
             }
         }
     }

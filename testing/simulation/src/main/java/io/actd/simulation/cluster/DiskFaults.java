@@ -10,23 +10,23 @@ import java.util.SplittableRandom;
 final class DiskFaults implements SimulatedDisk.Fault {
     /** Called for each operation that fails. */
     @FunctionalInterface
-    interface Failed {
-        void failed(Operation operation, Path path);
+    interface FailureListener {
+        void onFailure(Operation operation, Path path);
     }
 
     static final String ERROR = "Input/output error";
 
-    private static final long USUAL_SYNC_NANOS = 400_000;
+    private static final long MEAN_SYNC_NANOS = 400_000;
 
     private final SplittableRandom random;
-    private final Failed listener;
+    private final FailureListener listener;
     private long slowNanos;
     private long slowUntilNanos;
-    private int failingOf1000;
+    private int failuresPerMille;
     private long slowSyncs;
     private long failures;
 
-    DiskFaults(SplittableRandom random, Failed listener) {
+    DiskFaults(SplittableRandom random, FailureListener listener) {
         this.random = random;
         this.listener = listener;
     }
@@ -36,14 +36,14 @@ final class DiskFaults implements SimulatedDisk.Fault {
         slowNanos += nanos;
     }
 
-    /** From now on, of a thousand operations {@code of1000} more fail; a negative number takes this back. */
-    void fail(int of1000) {
-        failingOf1000 += of1000;
+    /** From now on, of a thousand operations {@code perMille} more fail; a negative number takes this back. */
+    void fail(int perMille) {
+        failuresPerMille += perMille;
     }
 
     /** The duration of a sync that begins now. */
     long syncNanos(long nowNanos) {
-        long usual = USUAL_SYNC_NANOS / 2 + random.nextLong(USUAL_SYNC_NANOS);
+        long usual = MEAN_SYNC_NANOS / 2 + random.nextLong(MEAN_SYNC_NANOS);
         if (slowNanos == 0) return usual;
         slowSyncs++;
         long slow = usual + slowNanos / 2 + random.nextLong(slowNanos);
@@ -68,9 +68,9 @@ final class DiskFaults implements SimulatedDisk.Fault {
 
     @Override
     public void before(Operation operation, Path path) throws IOException {
-        if (failingOf1000 == 0 || random.nextInt(1000) >= failingOf1000) return;
+        if (failuresPerMille == 0 || random.nextInt(1000) >= failuresPerMille) return;
         failures++;
-        listener.failed(operation, path);
+        listener.onFailure(operation, path);
         throw new IOException(ERROR);
     }
 }

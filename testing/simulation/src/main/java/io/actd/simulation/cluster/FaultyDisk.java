@@ -14,46 +14,46 @@ import org.jspecify.annotations.Nullable;
 /** The disk of one machine with its faults: it can be slow, failing or full, have a flipped bit, or not sync at all. */
 public final class FaultyDisk implements SimulatedDisk.Time {
     /** The content of a disk that is not in a machine now. */
-    record Content(SimulatedDisk disk) {}
+    record Image(SimulatedDisk disk) {}
 
     private final String name;
     private final RunQueue queue;
     private final SplittableRandom random;
-    private final DiskFaults weather;
+    private final DiskFaults faults;
     private final List<Long> limits = new ArrayList<>(); // bytes
     private SimulatedDisk disk;
-    private long refusedBefore;
-    private long losses;
+    private long earlierNoSpaceErrors;
+    private long lossyPowerFailures;
     private long lastFailureNanos;
-    private boolean lies;
-    private SimulatedDisk.@Nullable Bit damage;
-    private int damagedByte;
+    private boolean ignoresSync;
+    private SimulatedDisk.@Nullable Bit flippedBit;
+    private int corruptByte;
     private int operations;
     private int lastOperation = -1;
     private Runnable atLastOperation = () -> {};
 
-    FaultyDisk(String name, RunQueue queue, SplittableRandom random, DiskFaults.Failed onFailure) {
+    FaultyDisk(String name, RunQueue queue, SplittableRandom random, DiskFaults.FailureListener onFailure) {
         this.name = name;
         this.queue = queue;
         this.random = random;
-        this.weather = new DiskFaults(random.split(), (operation, path) -> {
+        this.faults = new DiskFaults(random.split(), (operation, path) -> {
             lastFailureNanos = queue.now();
-            onFailure.failed(operation, path);
+            onFailure.onFailure(operation, path);
         });
         this.disk = empty();
     }
 
     private SimulatedDisk empty() {
         operations = 0;
-        return watched(new SimulatedDisk(this));
+        return instrument(new SimulatedDisk(this));
     }
 
-    private SimulatedDisk watched(SimulatedDisk made) {
-        made.onEveryOperation((operation, path) -> {
+    private SimulatedDisk instrument(SimulatedDisk target) {
+        target.onEveryOperation((operation, path) -> {
             if (operations++ == lastOperation) atLastOperation.run();
-            weather.before(operation, path);
+            faults.before(operation, path);
         });
-        return made;
+        return target;
     }
 
     /**
@@ -82,7 +82,7 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     @Override
     public void waitForSync() {
-        queue.spend(weather.syncNanos(queue.now()));
+        queue.spend(faults.syncNanos(queue.now()));
     }
 
     /** Replaces the disk by an empty one. */
@@ -90,41 +90,41 @@ public final class FaultyDisk implements SimulatedDisk.Time {
         replaceBy(empty());
     }
 
-    /** The disk's content, to {@link #put} it back later. */
-    Content content() {
-        return new Content(disk);
+    /** The disk's content, to {@link #restore} it back later. */
+    Image currentImage() {
+        return new Image(disk);
     }
 
     /** A copy of the disk's present content. */
-    Content image() {
-        return new Content(disk.copy());
+    Image copyImage() {
+        return new Image(disk.copy());
     }
 
     /** Replaces the disk by another. */
-    void put(Content other) {
-        replaceBy(watched(other.disk));
+    void restore(Image other) {
+        replaceBy(instrument(other.disk));
     }
 
     private void replaceBy(SimulatedDisk other) {
-        refusedBefore += disk.noSpaceErrors();
+        earlierNoSpaceErrors += disk.noSpaceErrors();
         disk = other;
-        refusedBefore -= disk.noSpaceErrors();
+        earlierNoSpaceErrors -= disk.noSpaceErrors();
         limits.clear();
         disk.limitTo(Long.MAX_VALUE);
-        damage = null;
+        flippedBit = null;
     }
 
     /** A power loss: data that are not durable may be lost. True if some were. */
     boolean losePower() {
         int lost = disk.crash(random);
         queue.trace().event(queue.now(), name, "files and directories that lost something: " + lost);
-        if (lost > 0) losses++;
+        if (lost > 0) lossyPowerFailures++;
         return lost > 0;
     }
 
     /** The number of power losses that lost data so far. */
-    public long losses() {
-        return losses;
+    public long lossyPowerFailures() {
+        return lossyPowerFailures;
     }
 
     /** Closes all files, because the process has ended. */
@@ -134,63 +134,63 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     /** Each sync takes up to {@code nanos} longer until the result is run. Several such faults add up. */
     public Runnable slowBy(long nanos) {
-        weather.slowBy(nanos);
-        return () -> weather.slowBy(-nanos);
+        faults.slowBy(nanos);
+        return () -> faults.slowBy(-nanos);
     }
 
     /** The number of slow syncs so far. */
     public long slowSyncs() {
-        return weather.slowSyncs();
+        return faults.slowSyncs();
     }
 
     /** The end of the last slow sync. It may be after the fault has healed, if a start did many syncs before. */
     public long slowUntilNanos() {
-        return weather.slowUntilNanos();
+        return faults.slowUntilNanos();
     }
 
     /** From now on syncs of files do nothing, but report success. */
-    public void lie() {
-        lies = true;
+    public void ignoreSync() {
+        ignoresSync = true;
     }
 
-    boolean lies() {
-        return lies;
+    boolean ignoresSync() {
+        return ignoresSync;
     }
 
-    /** Of a thousand operations {@code of1000} fail until the result is run. Several such faults add up. */
-    public Runnable fail(int of1000) {
-        weather.fail(of1000);
-        return () -> weather.fail(-of1000);
+    /** Of a thousand operations {@code perMille} fail until the result is run. Several such faults add up. */
+    public Runnable fail(int perMille) {
+        faults.fail(perMille);
+        return () -> faults.fail(-perMille);
     }
 
     /** Leaves only {@code bytesLeft} of free space until the result is run. Of several such faults the smallest number counts. */
     public Runnable fill(long bytesLeft) {
         long limit = disk.usedBytes() + bytesLeft;
         limits.add(limit);
-        limit();
+        applyLimit();
         return () -> {
             limits.remove(limit);
-            limit();
+            applyLimit();
         };
     }
 
-    private void limit() {
+    private void applyLimit() {
         disk.limitTo(limits.stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE));
     }
 
     /** The number of writes that failed for lack of space so far. */
-    public long refusedForSpace() {
-        return refusedBefore + disk.noSpaceErrors();
+    public long noSpaceErrors() {
+        return earlierNoSpaceErrors + disk.noSpaceErrors();
     }
 
     /** The number of operations that failed so far, except for lack of space. */
-    long errors() {
-        return weather.failures();
+    long ioErrors() {
+        return faults.failures();
     }
 
     /** The number of operations that failed so far, for any reason. */
     long failures() {
-        return errors() + refusedForSpace();
+        return ioErrors() + noSpaceErrors();
     }
 
     /** The time of the last failed operation. */
@@ -202,11 +202,11 @@ public final class FaultyDisk implements SimulatedDisk.Time {
 
     /** Flips one bit while no process runs. False if there are no files, or if a bit is flipped already. */
     public boolean flipBit() {
-        var bit = isDamaged() ? null : disk.randomBit(random);
+        var bit = isCorrupt() ? null : disk.randomBit(random);
         if (bit == null) return false;
-        turn(bit);
-        damage = bit;
-        damagedByte = disk.byteOf(bit).orElseThrow();
+        flip(bit);
+        flippedBit = bit;
+        corruptByte = disk.byteOf(bit).orElseThrow();
         return true;
     }
 
@@ -215,13 +215,13 @@ public final class FaultyDisk implements SimulatedDisk.Time {
      * again.
      */
     public void flipBack() {
-        var bit = damage;
+        var bit = flippedBit;
         if (bit == null) return;
-        var found = disk.byteOf(bit);
-        if (found.isPresent() && found.getAsInt() == damagedByte) turn(bit);
+        var current = disk.byteOf(bit);
+        if (current.isPresent() && current.getAsInt() == corruptByte) flip(bit);
     }
 
-    private void turn(SimulatedDisk.Bit bit) {
+    private void flip(SimulatedDisk.Bit bit) {
         queue.trace().event(queue.now(), name, "turned over: " + bit);
         try {
             disk.flipBit(bit.file(), bit.position(), bit.bit());
@@ -231,12 +231,12 @@ public final class FaultyDisk implements SimulatedDisk.Time {
     }
 
     /** True from {@link #flipBit} until a member has opened its files or the disk was replaced. */
-    public boolean isDamaged() {
-        return damage != null;
+    public boolean isCorrupt() {
+        return flippedBit != null;
     }
 
     /** A member has opened its files. A bit that is still flipped does no harm, or the checkers will find wrong data. */
-    void isRead() {
-        damage = null;
+    void onFilesOpened() {
+        flippedBit = null;
     }
 }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileBackend implements Backend {
     private static final String NAME = "rows";
-    private static final long SMALL_BYTES = 64 << 10;
+    private static final long MIN_REWRITE_BYTES = 64 << 10;
     private static final int DELETED = -1;
     private static final List<Bucket> BUCKETS = List.of(Bucket.values());
 
     private final Disk disk;
     private final Path directory;
-    private final MemoryBackend rows = new MemoryBackend();
+    private final MemoryBackend records = new MemoryBackend();
     private BlockFile file;
 
     private FileBackend(Disk disk, Path directory, BlockFile file) {
@@ -50,7 +50,7 @@ final class FileBackend implements Backend {
 
     private void load() throws IOException {
         for (var batch = file.next(); batch != null; batch = file.next())
-            rows.write(decode(ByteBuffer.wrap(batch)), true);
+            records.write(decode(ByteBuffer.wrap(batch)), true);
         rewrite();
     }
 
@@ -59,8 +59,8 @@ final class FileBackend implements Backend {
         try {
             file.append(encode(batch));
             if (sync) file.sync();
-            rows.write(batch, sync);
-            if (sync && file.endBytes() > 4 * rows.sizeBytes() + SMALL_BYTES) rewrite();
+            records.write(batch, sync);
+            if (sync && file.endBytes() > 4 * records.sizeBytes() + MIN_REWRITE_BYTES) rewrite();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + directory + ": " + e.getMessage(), e);
         }
@@ -70,32 +70,32 @@ final class FileBackend implements Backend {
     private void rewrite() throws IOException {
         var all = new WriteBatch();
         for (var bucket : Bucket.values()) {
-            try (var cursor = rows.scan(bucket, new byte[0], null)) {
+            try (var cursor = records.scan(bucket, new byte[0], null)) {
                 while (cursor.next()) all.put(bucket, cursor.key(), cursor.value());
             }
         }
-        var aside = directory.resolve(NAME + ".tmp");
-        disk.delete(aside);
+        var temporary = directory.resolve(NAME + ".tmp");
+        disk.delete(temporary);
         file.close();
-        file = new BlockFile(disk.open(aside));
+        file = new BlockFile(disk.open(temporary));
         file.append(encode(all));
         file.sync();
-        disk.rename(aside, directory.resolve(NAME));
+        disk.rename(temporary, directory.resolve(NAME));
         disk.syncDirectory(directory);
     }
 
     private static byte[] encode(WriteBatch batch) {
         int bytes = 4;
-        for (var row : batch.mutations()) {
-            var value = row.value();
-            bytes += 9 + row.key().length + (value == null ? 0 : value.length);
+        for (var record : batch.mutations()) {
+            var value = record.value();
+            bytes += 9 + record.key().length + (value == null ? 0 : value.length);
         }
         var to = ByteBuffer.allocate(bytes).putInt(batch.mutations().size());
-        for (var row : batch.mutations()) {
-            to.put((byte) BUCKETS.indexOf(row.bucket()))
-                    .putInt(row.key().length)
-                    .put(row.key());
-            var value = row.value();
+        for (var record : batch.mutations()) {
+            to.put((byte) BUCKETS.indexOf(record.bucket()))
+                    .putInt(record.key().length)
+                    .put(record.key());
+            var value = record.value();
             if (value == null) to.putInt(DELETED);
             else to.putInt(value.length).put(value);
         }
@@ -104,7 +104,7 @@ final class FileBackend implements Backend {
 
     private static WriteBatch decode(ByteBuffer from) {
         var batch = new WriteBatch();
-        for (int rows = from.getInt(); rows > 0; rows--) {
+        for (int records = from.getInt(); records > 0; records--) {
             var bucket = BUCKETS.get(from.get());
             var key = new byte[from.getInt()];
             from.get(key);
@@ -122,17 +122,17 @@ final class FileBackend implements Backend {
 
     @Override
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
-        return rows.get(bucket, key);
+        return records.get(bucket, key);
     }
 
     @Override
     public Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
-        return rows.scan(bucket, from, to);
+        return records.scan(bucket, from, to);
     }
 
     @Override
     public View view() {
-        return rows.view();
+        return records.view();
     }
 
     @Override
@@ -151,7 +151,7 @@ final class FileBackend implements Backend {
 
     @Override
     public void close() {
-        rows.close();
+        records.close();
         try {
             file.close();
         } catch (IOException e) {

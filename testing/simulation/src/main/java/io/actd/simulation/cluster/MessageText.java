@@ -20,11 +20,11 @@ final class MessageText {
                     case PeerMessage.Leaving leaving -> 106;
                     case PeerMessage.CorruptionCheck check -> mix(108, check.hashCode(), 0);
                     case PeerMessage.RepeatedProposal repeated -> mix(109, digest(repeated.proposal()), 0);
-                    case PeerMessage.ProposalsRejected refused ->
-                        mix(107, refused.term(), refused.requestIds().size());
-                    case PeerMessage.LeaderRequest question ->
-                        mix(104, question.requestId(), question.kind().name().hashCode());
-                    case PeerMessage.LeaderResponse answer -> mix(105, answer.requestId(), 0);
+                    case PeerMessage.ProposalsRejected rejected ->
+                        mix(107, rejected.term(), rejected.requestIds().size());
+                    case PeerMessage.LeaderRequest request ->
+                        mix(104, request.requestId(), request.kind().name().hashCode());
+                    case PeerMessage.LeaderResponse response -> mix(105, response.requestId(), 0);
                 };
         return mix(message.from(), message.to(), body);
     }
@@ -36,20 +36,22 @@ final class MessageText {
                         mix(1, append.term(), append.leaderCommit()),
                         mix(append.previous()),
                         append.entries().size());
-            case Message.AppendEntriesResponse reply ->
-                mix(mix(2, reply.term(), reply.matchIndex()), mix(reply.hint()), reply.rejected() ? 1 : 0);
-            case Message.Heartbeat beat -> mix(mix(3, beat.term(), beat.commitIndex()), beat.readRound(), 0);
-            case Message.HeartbeatResponse reply -> mix(4, reply.term(), reply.readRound());
+            case Message.AppendEntriesResponse response ->
+                mix(mix(2, response.term(), response.matchIndex()), mix(response.hint()), response.rejected() ? 1 : 0);
+            case Message.Heartbeat heartbeat ->
+                mix(mix(3, heartbeat.term(), heartbeat.commitIndex()), heartbeat.readRound(), 0);
+            case Message.HeartbeatResponse response -> mix(4, response.term(), response.readRound());
             case Message.RequestVote vote -> mix(mix(5, vote.term(), vote.preVote() ? 1 : 0), mix(vote.last()), 0);
-            case Message.RequestVoteResponse reply ->
-                mix(mix(6, reply.term(), reply.preVote() ? 1 : 0), reply.granted() ? 1 : 0, 0);
+            case Message.RequestVoteResponse response ->
+                mix(mix(6, response.term(), response.preVote() ? 1 : 0), response.granted() ? 1 : 0, 0);
             case Message.InstallSnapshot install ->
                 mix(7, install.term(), install.snapshot().index());
             case Message.TimeoutNow now -> mix(8, now.term(), 0);
             case Message.ForwardedProposal forwarded ->
                 mix(9, forwarded.term(), forwarded.payloads().size());
             case Message.ReadIndexRequest request -> mix(10, request.term(), request.readId());
-            case Message.ReadIndexResponse reply -> mix(mix(11, reply.term(), reply.readId()), reply.readIndex(), 0);
+            case Message.ReadIndexResponse response ->
+                mix(mix(11, response.term(), response.readId()), response.readIndex(), 0);
         };
     }
 
@@ -74,10 +76,10 @@ final class MessageText {
                     case PeerMessage.Leaving leaving -> "Leaving";
                     case PeerMessage.CorruptionCheck check -> check.toString();
                     case PeerMessage.RepeatedProposal repeated -> "again " + of(repeated.proposal());
-                    case PeerMessage.ProposalsRejected refused ->
-                        "Refused " + refused.requestIds().size();
-                    case PeerMessage.LeaderRequest question -> "LeaderQuestion " + question.kind();
-                    case PeerMessage.LeaderResponse answer -> "LeaderAnswer " + answer.error();
+                    case PeerMessage.ProposalsRejected rejected ->
+                        "Refused " + rejected.requestIds().size();
+                    case PeerMessage.LeaderRequest request -> "LeaderQuestion " + request.kind();
+                    case PeerMessage.LeaderResponse response -> "LeaderAnswer " + response.error();
                 };
     }
 

@@ -6,14 +6,14 @@ import java.util.function.Predicate;
 
 /** Bad network weather on some links, from its begin to its end, with the number of affected messages. */
 public final class NetworkFaultWindow {
-    private final NetworkFaults weather;
-    private final Predicate<Link> where;
+    private final NetworkFaults faults;
+    private final Predicate<Link> links;
     private final SplittableRandom random;
     private long hits;
 
-    NetworkFaultWindow(NetworkFaults weather, Predicate<Link> where, SplittableRandom random) {
-        this.weather = weather;
-        this.where = where;
+    NetworkFaultWindow(NetworkFaults faults, Predicate<Link> links, SplittableRandom random) {
+        this.faults = faults;
+        this.links = links;
         this.random = random;
     }
 
@@ -22,31 +22,31 @@ public final class NetworkFaultWindow {
         return hits;
     }
 
-    boolean liesOn(Link link) {
-        return where.test(link);
+    boolean affects(Link link) {
+        return links.test(link);
     }
 
-    boolean loses() {
-        return hit(weather.lostOf1000());
+    boolean drops() {
+        return hit(faults.dropPerMille());
     }
 
-    boolean repeats() {
-        return hit(weather.twiceOf1000());
+    boolean duplicates() {
+        return hit(faults.duplicatePerMille());
     }
 
-    private boolean hit(int of1000) {
-        boolean drawn = random.nextInt(1000) < of1000;
+    private boolean hit(int perMille) {
+        boolean drawn = random.nextInt(1000) < perMille;
         if (drawn) hits++;
         return drawn;
     }
 
-    boolean letsOvertake() {
-        return random.nextInt(1000) < weather.overtakingOf1000();
+    boolean reorders() {
+        return random.nextInt(1000) < faults.reorderPerMille();
     }
 
     long delayNanos() {
-        if (weather.slowNanos() == 0) return 0;
+        if (faults.maxDelayNanos() == 0) return 0;
         hits++;
-        return random.nextLong(weather.slowNanos());
+        return random.nextLong(faults.maxDelayNanos());
     }
 }

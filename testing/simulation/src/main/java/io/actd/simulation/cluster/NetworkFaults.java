@@ -3,9 +3,9 @@ package io.actd.simulation.cluster;
 /**
  * The faults of a network between members.
  *
- * @param slowNanos longest additional time of a message
- * @param lostOf1000 how many of a thousand messages are lost
- * @param twiceOf1000 how many of a thousand messages come twice
- * @param overtakingOf1000 how many of a thousand messages may overtake earlier ones
+ * @param maxDelayNanos longest additional time of a message
+ * @param dropPerMille how many of a thousand messages are lost
+ * @param duplicatePerMille how many of a thousand messages come twice
+ * @param reorderPerMille how many of a thousand messages may overtake earlier ones
  */
-public record NetworkFaults(long slowNanos, int lostOf1000, int twiceOf1000, int overtakingOf1000) {}
+public record NetworkFaults(long maxDelayNanos, int dropPerMille, int duplicatePerMille, int reorderPerMille) {}

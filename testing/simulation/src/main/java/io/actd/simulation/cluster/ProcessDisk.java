@@ -43,12 +43,12 @@ final class ProcessDisk implements Disk {
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        return new MachineFile(alive().open(file));
+        return new ProcessFile(alive().open(file));
     }
 
     @Override
     public DiskFile openReadOnly(Path file) throws IOException {
-        return new MachineFile(alive().openReadOnly(file));
+        return new ProcessFile(alive().openReadOnly(file));
     }
 
     @Override
@@ -71,10 +71,10 @@ final class ProcessDisk implements Disk {
         return alive().usableBytes(directory);
     }
 
-    private final class MachineFile implements DiskFile {
+    private final class ProcessFile implements DiskFile {
         private final DiskFile file;
 
-        MachineFile(DiskFile file) {
+        ProcessFile(DiskFile file) {
             this.file = file;
         }
 
@@ -100,7 +100,7 @@ final class ProcessDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
-            if (hardware.lies()) hardware.waitForSync();
+            if (hardware.ignoresSync()) hardware.waitForSync();
             else alive().sync();
         }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * between two members may be cut.
  */
 public final class SimulatedNetwork {
-    private static final long USUAL_NANOS = 500_000;
+    private static final long MEAN_LATENCY_NANOS = 500_000;
 
     /** The process that now listens under a member id. */
     private record Endpoint(VirtualProcess process, PeerListener listener) {}
@@ -35,28 +35,28 @@ public final class SimulatedNetwork {
 
     /** Gets every message that is sent, before it is lost or delivered. */
     @FunctionalInterface
-    public interface Tap {
-        void sent(PeerMessage message);
+    public interface MessageObserver {
+        void onSent(PeerMessage message);
     }
 
     private final RunQueue queue;
     private final SplittableRandom random;
     private final VirtualProcess wire;
-    private final Tap tap;
+    private final MessageObserver observer;
     private final Map<Long, Endpoint> endpoints = new HashMap<>();
     private final Map<Link, Long> lastArrival = new HashMap<>();
-    private final Map<Link, Integer> cuts = new HashMap<>();
-    private final Map<Link, Long> cutOff = new HashMap<>();
+    private final Map<Link, Integer> disconnections = new HashMap<>();
+    private final Map<Link, Long> droppedByPartition = new HashMap<>();
     /** In the order of their begins, so that the order of random choices is always the same. */
-    private final List<NetworkFaultWindow> fronts = new ArrayList<>();
+    private final List<NetworkFaultWindow> windows = new ArrayList<>();
 
     private long delivered;
     private long lost;
 
-    public SimulatedNetwork(RunQueue queue, SplittableRandom random, Tap tap) {
+    public SimulatedNetwork(RunQueue queue, SplittableRandom random, MessageObserver observer) {
         this.queue = queue;
         this.random = random;
-        this.tap = tap;
+        this.observer = observer;
         this.wire = new VirtualProcess("net", queue, 1);
     }
 
@@ -66,7 +66,7 @@ public final class SimulatedNetwork {
     }
 
     /** The network for a process at a wrong address: it can send messages, but receives none. */
-    PeerNetwork elsewhere(VirtualProcess process) {
+    PeerNetwork sendOnly(VirtualProcess process) {
         return (guardian, self, listener) -> new Transport(process, message -> {});
     }
 
@@ -74,37 +74,37 @@ public final class SimulatedNetwork {
         endpoints.put(memberId, new Endpoint(process, listener));
         // Its connections are new, so its messages may overtake those of the process before it.
         lastArrival.keySet().removeIf(link -> link.from() == memberId);
-        return new Transport(process, tap);
+        return new Transport(process, observer);
     }
 
     /** Begins bad weather on some links. A link may have several: each affects messages independently, and delays add up. */
-    public NetworkFaultWindow comesUp(NetworkFaults weather, Predicate<Link> where) {
-        var front = new NetworkFaultWindow(weather, where, random);
-        fronts.add(front);
-        return front;
+    public NetworkFaultWindow addFaults(NetworkFaults faults, Predicate<Link> links) {
+        var window = new NetworkFaultWindow(faults, links, random);
+        windows.add(window);
+        return window;
     }
 
-    public void passes(NetworkFaultWindow front) {
-        fronts.remove(front);
+    public void removeFaults(NetworkFaultWindow window) {
+        windows.remove(window);
     }
 
-    /** Cuts one direction. Cuts add up: each is undone by one {@link #mend}. */
-    public void cut(Link link) {
-        cuts.merge(link, 1, Integer::sum);
+    /** Cuts one direction. Cuts add up: each is undone by one {@link #reconnect}. */
+    public void disconnect(Link link) {
+        disconnections.merge(link, 1, Integer::sum);
     }
 
-    public void mend(Link cut) {
-        cuts.computeIfPresent(cut, (link, times) -> times == 1 ? null : times - 1);
+    public void reconnect(Link disconnect) {
+        disconnections.computeIfPresent(disconnect, (link, times) -> times == 1 ? null : times - 1);
     }
 
     /** True if nothing cuts that direction. */
-    boolean reaches(long from, long to) {
-        return !cuts.containsKey(new Link(from, to));
+    boolean isConnected(long from, long to) {
+        return !disconnections.containsKey(new Link(from, to));
     }
 
     /** The number of messages that were lost because this direction was cut. */
-    public long cutOff(Link link) {
-        return cutOff.getOrDefault(link, 0L);
+    public long droppedByPartition(Link link) {
+        return droppedByPartition.getOrDefault(link, 0L);
     }
 
     public long delivered() {
@@ -117,27 +117,27 @@ public final class SimulatedNetwork {
 
     private final class Transport implements PeerTransport {
         private final VirtualProcess process;
-        private final Tap tap;
+        private final MessageObserver observer;
         private @Nullable Set<Long> members;
 
-        Transport(VirtualProcess process, Tap tap) {
+        Transport(VirtualProcess process, MessageObserver observer) {
             this.process = process;
-            this.tap = tap;
+            this.observer = observer;
         }
 
         @Override
         public void send(PeerMessage message) {
             if (!process.isAlive()) return;
-            tap.sent(message);
+            observer.onSent(message);
             boolean known = members == null || members.contains(message.to());
             if (!known) return;
-            var over = frontsOver(message);
-            if (isCut(message) || any(over, NetworkFaultWindow::loses)) {
+            var active = windowsAffecting(message);
+            if (dropIfDisconnected(message) || any(active, NetworkFaultWindow::drops)) {
                 lost++;
                 return;
             }
-            post(message, over);
-            if (mayComeTwice(message) && any(over, NetworkFaultWindow::repeats)) post(message, over);
+            post(message, active);
+            if (mayDuplicate(message) && any(active, NetworkFaultWindow::duplicates)) post(message, active);
         }
 
         @Override
@@ -146,8 +146,8 @@ public final class SimulatedNetwork {
         }
 
         @Override
-        public void introduce(PeerAddress stranger) {
-            if (members != null) members.add(stranger.memberId());
+        public void introduce(PeerAddress peer) {
+            if (members != null) members.add(peer.memberId());
         }
     }
 
@@ -155,35 +155,35 @@ public final class SimulatedNetwork {
      * Whether a message may be delivered twice. The transport promises at most once, but the rules of Raft must tolerate
      * repetitions. Only a forwarded command of a client must not come twice, because it would be executed twice.
      */
-    private static boolean mayComeTwice(PeerMessage message) {
+    private static boolean mayDuplicate(PeerMessage message) {
         return !(message instanceof PeerMessage.Raft raft && raft.message() instanceof Message.ForwardedProposal);
     }
 
-    private List<NetworkFaultWindow> frontsOver(PeerMessage message) {
+    private List<NetworkFaultWindow> windowsAffecting(PeerMessage message) {
         var link = new Link(message.from(), message.to());
-        return fronts.stream().filter(front -> front.liesOn(link)).toList();
+        return windows.stream().filter(window -> window.affects(link)).toList();
     }
 
     /** Whether any of the fronts affects the message. It asks all of them, because each counts its messages. */
-    private static boolean any(List<NetworkFaultWindow> fronts, Predicate<NetworkFaultWindow> does) {
+    private static boolean any(List<NetworkFaultWindow> windows, Predicate<NetworkFaultWindow> effect) {
         boolean any = false;
-        for (var front : fronts) any |= does.test(front);
+        for (var window : windows) any |= effect.test(window);
         return any;
     }
 
-    private boolean isCut(PeerMessage message) {
+    private boolean dropIfDisconnected(PeerMessage message) {
         var link = new Link(message.from(), message.to());
-        if (!cuts.containsKey(link)) return false;
-        cutOff.merge(link, 1L, Long::sum);
+        if (!disconnections.containsKey(link)) return false;
+        droppedByPartition.merge(link, 1L, Long::sum);
         return true;
     }
 
-    private void post(PeerMessage message, List<NetworkFaultWindow> over) {
+    private void post(PeerMessage message, List<NetworkFaultWindow> active) {
         var link = new Link(message.from(), message.to());
-        long usual = USUAL_NANOS / 2 + random.nextLong(USUAL_NANOS);
-        long slow = over.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
+        long usual = MEAN_LATENCY_NANOS / 2 + random.nextLong(MEAN_LATENCY_NANOS);
+        long slow = active.stream().mapToLong(NetworkFaultWindow::delayNanos).sum();
         long arrival = queue.now() + usual + slow;
-        if (!any(over, NetworkFaultWindow::letsOvertake)) {
+        if (!any(active, NetworkFaultWindow::reorders)) {
             arrival = Math.max(arrival, lastArrival.getOrDefault(link, 0L));
             lastArrival.put(link, arrival);
         }
@@ -192,15 +192,15 @@ public final class SimulatedNetwork {
 
     private void arrive(PeerMessage message) {
         var endpoint = endpoints.get(message.to());
-        boolean cut = isCut(message);
-        if (cut || endpoint == null || !endpoint.process.isAlive()) {
+        boolean disconnect = dropIfDisconnected(message);
+        if (disconnect || endpoint == null || !endpoint.process.isAlive()) {
             lost++;
             return;
         }
         delivered++;
         var trace = queue.trace();
         trace.mix(MessageText.digest(message));
-        if (trace.isRead()) trace.note(queue.now(), endpoint.process.name(), MessageText.of(message));
-        endpoint.process.soon("peer", () -> endpoint.listener.onMessage(message));
+        if (trace.isPrinting()) trace.note(queue.now(), endpoint.process.name(), MessageText.of(message));
+        endpoint.process.submit("peer", () -> endpoint.listener.onMessage(message));
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.simulation.fault;
 
-import io.actd.simulation.cluster.Machine;
+import io.actd.simulation.cluster.Host;
 import io.actd.simulation.cluster.SimulatedNetwork.Link;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -13,38 +13,37 @@ import java.util.function.Predicate;
  *     - 1 places behind it
  */
 record AffectedLinks(int number) {
-    private static final int ABOVE_STRENGTH = 1000;
+    private static final int STRENGTH_LIMIT = 1000;
     private static final int ALL = 0;
-    private static final int OF_MACHINE = 1;
+    private static final int OF_HOST = 1;
 
     /** All links of the machine. */
-    static final AffectedLinks OF_ONE = new AffectedLinks(OF_MACHINE);
+    static final AffectedLinks HOST_LINKS = new AffectedLinks(OF_HOST);
 
     static AffectedLinks of(Fault fault) {
-        return new AffectedLinks(fault.argument() / ABOVE_STRENGTH);
+        return new AffectedLinks(fault.argument() / STRENGTH_LIMIT);
     }
 
     static int strength(Fault fault) {
-        return fault.argument() % ABOVE_STRENGTH;
+        return fault.argument() % STRENGTH_LIMIT;
     }
 
-    static AffectedLinks drawn(SplittableRandom random, int members) {
+    static AffectedLinks random(SplittableRandom random, int members) {
         int drawn = random.nextInt(3);
-        return new AffectedLinks(
-                drawn < 2 || members < 2 ? Math.min(drawn, OF_MACHINE) : 2 + random.nextInt(members - 1));
+        return new AffectedLinks(drawn < 2 || members < 2 ? Math.min(drawn, OF_HOST) : 2 + random.nextInt(members - 1));
     }
 
     /** The argument of a fault with these links and this strength. */
-    int with(int strength) {
-        if (strength >= ABOVE_STRENGTH) throw new IllegalArgumentException("as strong as " + strength);
-        return number * ABOVE_STRENGTH + strength;
+    int argument(int strength) {
+        if (strength >= STRENGTH_LIMIT) throw new IllegalArgumentException("as strong as " + strength);
+        return number * STRENGTH_LIMIT + strength;
     }
 
     /** A filter for these links. It uses the present member ids of the machines. */
-    Predicate<Link> links(Machine hit, List<Machine> machines) {
+    Predicate<Link> links(Host target, List<Host> hosts) {
         if (number == ALL) return link -> true;
-        if (number == OF_MACHINE) return link -> link.from() == hit.memberId() || link.to() == hit.memberId();
-        var other = machines.get((machines.indexOf(hit) + number - 1) % machines.size());
-        return link -> link.from() == hit.memberId() && link.to() == other.memberId();
+        if (number == OF_HOST) return link -> link.from() == target.memberId() || link.to() == target.memberId();
+        var other = hosts.get((hosts.indexOf(target) + number - 1) % hosts.size());
+        return link -> link.from() == target.memberId() && link.to() == other.memberId();
     }
 }

@@ -2,8 +2,8 @@ package io.actd.simulation.fault;
 
 import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.simulation.check.StabilityTracker;
-import io.actd.simulation.cluster.Machine;
-import io.actd.simulation.cluster.Machine.End;
+import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
@@ -16,69 +16,69 @@ import org.jspecify.annotations.Nullable;
  * if the cluster has enough others, or restores the files.
  */
 public final class DiskCorruptions {
-    private static final long LONGEST_NANOS = 2_000_000_000L;
+    private static final long MAX_REPAIR_NANOS = 2_000_000_000L;
 
     private enum Stage {
         /** The damage is not noticed yet. */
-        DAMAGED,
+        CORRUPT,
         /** The operator is repairing it. */
-        MENDING,
+        REPAIRING,
         /** The files are restored. */
-        MENDED
+        REPAIRED
     }
 
     /** One flipped bit, and the way to repair it. */
-    private static final class Case {
-        final Machine machine;
+    private static final class Corruption {
+        final Host host;
         final boolean replace;
         final boolean asLearner;
-        final Runnable refused;
-        Stage stage = Stage.DAMAGED;
+        final Runnable onStartRejected;
+        Stage stage = Stage.CORRUPT;
 
-        Case(Machine machine, boolean replace, boolean asLearner, Runnable refused) {
-            this.machine = machine;
+        Corruption(Host host, boolean replace, boolean asLearner, Runnable onStartRejected) {
+            this.host = host;
             this.replace = replace;
             this.asLearner = asLearner;
-            this.refused = refused;
+            this.onStartRejected = onStartRejected;
         }
     }
 
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final MemberChanges changes;
-    private final StabilityTracker calm;
+    private final StabilityTracker stability;
     private final SplittableRandom random;
     private final VirtualProcess process;
-    private final Consumer<Machine> beyondHelp;
-    private @Nullable Case last;
+    private final Consumer<Host> onUnrecoverable;
+    private @Nullable Corruption last;
 
-    /** @param beyondHelp gets a machine whose member refuses to start with restored files */
+    /** @param onUnrecoverable gets a machine whose member refuses to start with restored files */
     public DiskCorruptions(
-            List<Machine> machines,
+            List<Host> hosts,
             MemberChanges changes,
             RunQueue queue,
             SplittableRandom random,
-            StabilityTracker calm,
-            Consumer<Machine> beyondHelp) {
-        this.machines = machines;
+            StabilityTracker stability,
+            Consumer<Host> onUnrecoverable) {
+        this.hosts = hosts;
         this.changes = changes;
-        this.calm = calm;
+        this.stability = stability;
         this.random = random;
         this.process = new VirtualProcess("fix", queue, 1);
-        this.beyondHelp = beyondHelp;
+        this.onUnrecoverable = onUnrecoverable;
     }
 
     /** True if no disk is damaged. */
     public boolean isIdle() {
-        return machines.stream().noneMatch(machine -> machine.disk().isDamaged());
+        return hosts.stream().noneMatch(host -> host.disk().isCorrupt());
     }
 
     /** True while the operator repairs the files of this machine; it must not be started then. */
-    public boolean isMending(Machine machine) {
-        var its = last;
-        return its != null
-                && its.machine == machine
-                && its.stage == Stage.MENDING
-                && machine.disk().isDamaged();
+    public boolean isRepairing(Host host) {
+        var corruption = last;
+        return corruption != null
+                && corruption.host == host
+                && corruption.stage == Stage.REPAIRING
+                && host.disk().isCorrupt();
     }
 
     /**
@@ -86,46 +86,47 @@ public final class DiskCorruptions {
      *
      * @param replace whether to replace the member if the cluster has enough others
      * @param asLearner whether the new member joins as a learner first
-     * @param refused runs when the member has refused to start
+     * @param onStartRejected runs when the member has refused to start
      */
-    void flip(Machine machine, End how, boolean replace, boolean asLearner, Runnable refused) {
-        boolean busy = !isIdle() || !changes.isIdle() || machines.stream().anyMatch(Machine::hasForgotten);
-        if (busy || !machine.isInService()) return;
-        machine.end(how);
-        if (machine.disk().flipBit()) last = new Case(machine, replace, asLearner, refused);
+    void flip(Host host, ExitCause cause, boolean replace, boolean asLearner, Runnable onStartRejected) {
+        boolean busy = !isIdle() || !changes.isIdle() || hosts.stream().anyMatch(Host::hasLostState);
+        if (busy || !host.isInService()) return;
+        host.stop(cause);
+        if (host.disk().flipBit()) last = new Corruption(host, replace, asLearner, onStartRejected);
     }
 
     /** A member has refused to start with damaged files. */
-    public void refused(Machine machine) {
-        var its = last;
-        if (its == null || its.machine != machine || its.stage == Stage.MENDING)
-            throw new IllegalStateException(machine.name() + " is not damaged, or is being mended");
-        if (its.stage == Stage.MENDED) {
-            beyondHelp.accept(machine);
+    public void onStartRejected(Host host) {
+        var corruption = last;
+        if (corruption == null || corruption.host != host || corruption.stage == Stage.REPAIRING)
+            throw new IllegalStateException(host.name() + " is not damaged, or is being mended");
+        if (corruption.stage == Stage.REPAIRED) {
+            onUnrecoverable.accept(host);
             return;
         }
-        its.refused.run();
-        its.stage = Stage.MENDING;
-        calm.wrongs();
-        boolean dispensable = machines.stream().filter(Machine::isInService).count() >= 3
-                && machines.stream().noneMatch(DiskCorruptions::knowsTooFewVoters);
-        if (dispensable && its.replace) changes.replaceDamaged(machine, its.asLearner, calm::rights);
-        else process.after(random.nextLong(LONGEST_NANOS), "mend", () -> mend(its));
+        corruption.onStartRejected.run();
+        corruption.stage = Stage.REPAIRING;
+        stability.onFaultStarted();
+        boolean replaceable = hosts.stream().filter(Host::isInService).count() >= 3
+                && hosts.stream().noneMatch(DiskCorruptions::knowsTooFewVoters);
+        if (replaceable && corruption.replace)
+            changes.replaceCorrupt(host, corruption.asLearner, stability::onFaultEnded);
+        else process.after(random.nextLong(MAX_REPAIR_NANOS), "mend", () -> repair(corruption));
     }
 
     /** A member whose identity was damaged in its first start comes back as a learner, and can not stand in for another yet. */
-    private static boolean knowsTooFewVoters(Machine machine) {
-        return machine.describe(machine.memberId()) instanceof Described seen
-                && seen.cluster().members().stream()
+    private static boolean knowsTooFewVoters(Host host) {
+        return host.describe(host.memberId()) instanceof Described description
+                && description.cluster().members().stream()
                                 .filter(member -> !member.getIsLearner())
                                 .count()
                         < 3;
     }
 
-    private void mend(Case its) {
-        its.machine.disk().flipBack();
-        its.stage = Stage.MENDED;
-        calm.rights();
-        its.machine.start();
+    private void repair(Corruption corruption) {
+        corruption.host.disk().flipBack();
+        corruption.stage = Stage.REPAIRED;
+        stability.onFaultEnded();
+        corruption.host.start();
     }
 }

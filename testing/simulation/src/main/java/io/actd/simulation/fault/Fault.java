@@ -7,11 +7,11 @@ import java.util.Set;
  * One planned fault.
  *
  * @param atNanos time of its begin
- * @param machine number of the machine that it hits, from 0; {@link #LEADER} for the leader at that time
- * @param forNanos duration
+ * @param host number of the machine that it hits, from 0; {@link #LEADER} for the leader at that time
+ * @param durationNanos duration
  * @param argument its strength; the meaning depends on the kind
  */
-public record Fault(long atNanos, Kind kind, int machine, long forNanos, int argument) {
+public record Fault(long atNanos, Kind kind, int host, long durationNanos, int argument) {
     public static final int LEADER = -1;
 
     private static final Set<Kind> NEEDS_PEERS = EnumSet.range(Kind.ISOLATE, Kind.MOVE_LEADER);
@@ -24,12 +24,12 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
         /** All machines lose power at once. Counts only if one of them lost data. */
         POWER_LOSS_OF_ALL,
         /** The process dies when it next reaches the failpoint with this number. With even numbers it also loses power. */
-        DIE_AT_FAILPOINT,
+        CRASH_AT_FAILPOINT,
         /**
          * The process dies at the disk's operation with this number, counted from the empty disk: during a first start, now or
          * when the machine next has an empty disk. With even numbers it also loses power.
          */
-        DIE_IN_FIRST_START,
+        CRASH_IN_FIRST_START,
         /** The process stands still ({@code SIGSTOP}). */
         PAUSE,
         /** Syncs take up to this number of milliseconds longer. */
@@ -48,7 +48,7 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
          * Messages between the machine and its neighbour are lost. With argument 1 only those from the machine to the neighbour,
          * with 2 only those from the neighbour to the machine.
          */
-        CUT_PAIR,
+        DISCONNECT_PAIR,
         /**
          * All messages between two sides are lost. One side is the machine with those machines behind it whose bits are set in
          * the argument; the other side is the rest.
@@ -86,13 +86,13 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
          * The machine's disk is reset to its content at the begin of the fault. Counts when its member votes again. Only the
          * leader knows which acknowledged entries are lost, so the leader must not end meanwhile.
          */
-        DISK_PUT_BACK,
+        DISK_ROLLBACK,
         /** A second process runs with a copy of the machine's disk, at another address. */
-        DISK_COPIED,
+        DISK_CLONED,
         /** The process ends, and is started again only after the duration. */
         OFF,
         /** All calls of clients to the machine are lost; messages of other members arrive. */
-        NO_CALLS
+        DROP_CLIENT_CALLS
     }
 
     /** True if the fault makes sense in a cluster of one member. */
@@ -100,23 +100,23 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
         return !NEEDS_PEERS.contains(kind)
                 && kind != Kind.DISK_LOST
                 && kind != Kind.DISKS_MISSING
-                && kind != Kind.DISK_COPIED
-                && kind != Kind.DISK_PUT_BACK;
+                && kind != Kind.DISK_CLONED
+                && kind != Kind.DISK_ROLLBACK;
     }
 
     /** The same fault at another machine. */
-    Fault at(int itsMachine) {
-        return new Fault(atNanos, kind, itsMachine, forNanos, argument);
+    Fault onHost(int newHost) {
+        return new Fault(atNanos, kind, newHost, durationNanos, argument);
     }
 
     /** The same fault with another strength. */
-    Fault with(int itsArgument) {
-        return new Fault(atNanos, kind, machine, forNanos, itsArgument);
+    Fault withArgument(int newArgument) {
+        return new Fault(atNanos, kind, host, durationNanos, newArgument);
     }
 
     /** The same fault, {@code nanos} later. */
-    Fault later(long nanos) {
-        return new Fault(atNanos + nanos, kind, machine, forNanos, argument);
+    Fault delayedBy(long nanos) {
+        return new Fault(atNanos + nanos, kind, host, durationNanos, argument);
     }
 
     @Override
@@ -125,8 +125,8 @@ public record Fault(long atNanos, Kind kind, int machine, long forNanos, int arg
                 .formatted(
                         atNanos / 1e9,
                         kind,
-                        machine == LEADER ? "leader" : "m" + (machine + 1),
-                        forNanos / 1e9,
+                        host == LEADER ? "leader" : "m" + (host + 1),
+                        durationNanos / 1e9,
                         argument);
     }
 }

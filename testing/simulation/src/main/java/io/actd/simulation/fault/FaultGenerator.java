@@ -10,98 +10,103 @@ import java.util.SplittableRandom;
 
 /** Draws random faults. */
 public final class FaultGenerator {
-    private static final long UNTIL_ALL_HEALS = 3_600_000_000_000L;
+    private static final long UNTIL_HEALED_NANOS = 3_600_000_000_000L;
 
     /** A little more than the number of disk operations until a new member serves. */
-    private static final int OPERATIONS_OF_A_FIRST_START = 80;
+    private static final int FIRST_START_DISK_OPERATIONS = 80;
 
     /** Drawn last, so that old seeds without these faults still give the same simulations. */
-    private static final List<Kind> OF_DISKS = List.of(Kind.DISK_ERRORS, Kind.DISK_FULL, Kind.FLIPPED_BIT);
+    private static final List<Kind> DISK_KINDS = List.of(Kind.DISK_ERRORS, Kind.DISK_FULL, Kind.FLIPPED_BIT);
 
     /**
      * Faults of a minority that the majority must tolerate for any time. Lost messages are not among them: a leader with lossy
      * links keeps leading, and then calls may take any time.
      */
-    private static final List<Kind> OF_MINORITIES = List.of(
+    private static final List<Kind> MINORITY_KINDS = List.of(
             Kind.ISOLATE,
             Kind.ISOLATE_INBOUND,
             Kind.ISOLATE_OUTBOUND,
-            Kind.CUT_PAIR,
+            Kind.DISCONNECT_PAIR,
             Kind.PAUSE,
             Kind.OFF,
-            Kind.NO_CALLS,
+            Kind.DROP_CLIENT_CALLS,
             Kind.SLOW_DISK,
             Kind.DISK_FULL,
             Kind.SLOW_NET);
 
-    private static final List<Kind> LOST = List.of(Kind.DISK_LOST, Kind.DISKS_MISSING, Kind.DISK_COPIED);
+    private static final List<Kind> DISK_LOSS_KINDS = List.of(Kind.DISK_LOST, Kind.DISKS_MISSING, Kind.DISK_CLONED);
 
     /** Faults that leave the leader where it is. Only the leader knows what a disk that was put back has acknowledged. */
-    private static final List<Kind> WHILE_PUT_BACK =
-            List.of(Kind.DISK_PUT_BACK, Kind.SLOW_NET, Kind.SLOW_DISK, Kind.CLOCK_JUMP);
+    private static final List<Kind> ROLLBACK_KINDS =
+            List.of(Kind.DISK_ROLLBACK, Kind.SLOW_NET, Kind.SLOW_DISK, Kind.CLOCK_JUMP);
 
-    private static final List<Kind> OTHERS = Arrays.stream(Kind.values())
-            .filter(kind -> !OF_DISKS.contains(kind) && !LOST.contains(kind) && kind != Kind.DIE_IN_FIRST_START)
-            .filter(kind -> kind != Kind.OFF && kind != Kind.NO_CALLS && kind != Kind.DISK_PUT_BACK)
+    private static final List<Kind> GENERAL_KINDS = Arrays.stream(Kind.values())
+            .filter(kind ->
+                    !DISK_KINDS.contains(kind) && !DISK_LOSS_KINDS.contains(kind) && kind != Kind.CRASH_IN_FIRST_START)
+            .filter(kind -> kind != Kind.OFF && kind != Kind.DROP_CLIENT_CALLS && kind != Kind.DISK_ROLLBACK)
             .toList();
 
     private FaultGenerator() {}
 
     /** A mix of faults over that time: a few with some seeds, many with others, or only one kind. */
-    public static List<Fault> mixed(SplittableRandom random, int members, Duration during) {
-        var kinds = some(OTHERS, random);
+    public static List<Fault> mixed(SplittableRandom random, int members, Duration duration) {
+        var kinds = randomSubset(GENERAL_KINDS, random);
         long meanGapNanos = 1_000_000_000L + random.nextLong(9_000_000_000L);
-        var faults = new ArrayList<>(draw(kinds, meanGapNanos, members, during, random));
+        var faults = new ArrayList<>(draw(kinds, meanGapNanos, members, duration, random));
         if (random.nextInt(4) == 0)
-            faults.addAll(draw(some(OF_DISKS, random), 2 * meanGapNanos, members, during, random));
-        if (random.nextInt(4) == 0) faults.addAll(storms(members, during, random));
-        if (random.nextInt(4) == 0) faults.addAll(inFirstStarts(members, random));
+            faults.addAll(draw(randomSubset(DISK_KINDS, random), 2 * meanGapNanos, members, duration, random));
+        if (random.nextInt(4) == 0) faults.addAll(bursts(members, duration, random));
+        if (random.nextInt(4) == 0) faults.addAll(firstStartCrashes(members, random));
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         return faults;
     }
 
     /** Storms: some seconds with so many faults that the cluster can not recover between them. */
-    private static List<Fault> storms(int members, Duration during, SplittableRandom random) {
+    private static List<Fault> bursts(int members, Duration duration, SplittableRandom random) {
         var faults = new ArrayList<Fault>();
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
-            long begin = random.nextLong(during.toNanos());
+            long begin = random.nextLong(duration.toNanos());
             var length = Duration.ofMillis(1_000 + random.nextInt(4_000));
-            for (var fault : draw(some(OTHERS, random), 50_000_000L << random.nextInt(3), members, length, random))
-                faults.add(fault.later(begin));
+            for (var fault : draw(
+                    randomSubset(GENERAL_KINDS, random), 50_000_000L << random.nextInt(3), members, length, random))
+                faults.add(fault.delayedBy(begin));
         }
         return faults;
     }
 
     /** Deaths during first starts, from the beginning on, so that they hit founders; machines that join later are hit as well. */
-    private static List<Fault> inFirstStarts(int members, SplittableRandom random) {
+    private static List<Fault> firstStartCrashes(int members, SplittableRandom random) {
         var faults = new ArrayList<Fault>();
-        for (int machine = 0; machine < members; machine++) {
-            int operation = random.nextInt(OPERATIONS_OF_A_FIRST_START);
-            if (random.nextBoolean()) faults.add(new Fault(0, Kind.DIE_IN_FIRST_START, machine, 0, operation));
+        for (int host = 0; host < members; host++) {
+            int operation = random.nextInt(FIRST_START_DISK_OPERATIONS);
+            if (random.nextBoolean()) faults.add(new Fault(0, Kind.CRASH_IN_FIRST_START, host, 0, operation));
         }
         return faults;
     }
 
     /** In one of four seeds: disks that are lost for good, a majority of disks that is missing for a while, or copied disks. */
-    public static List<Fault> lostDisks(SplittableRandom random, int members, Duration during) {
+    public static List<Fault> lostDisks(SplittableRandom random, int members, Duration duration) {
         if (random.nextInt(4) != 0) return List.of();
         long meanGapNanos = 2_000_000_000L + random.nextLong(18_000_000_000L);
-        return draw(some(LOST, random), meanGapNanos, members, during, random);
+        return draw(randomSubset(DISK_LOSS_KINDS, random), meanGapNanos, members, duration, random);
     }
 
     /** Disks that are put back to an earlier state, with other faults that the leader survives. */
-    public static List<Fault> disksPutBack(SplittableRandom random, int members, Duration during) {
+    public static List<Fault> diskRollbacks(SplittableRandom random, int members, Duration duration) {
         long meanGapNanos = 1_000_000_000L + random.nextLong(4_000_000_000L);
         var faults = new ArrayList<Fault>();
-        for (var fault : draw(WHILE_PUT_BACK, meanGapNanos, members, during, random))
-            faults.add(fault.kind() == Kind.CLOCK_JUMP ? fault : fault.with(bearable(fault.kind(), random)));
+        for (var fault : draw(ROLLBACK_KINDS, meanGapNanos, members, duration, random))
+            faults.add(
+                    fault.kind() == Kind.CLOCK_JUMP
+                            ? fault
+                            : fault.withArgument(tolerableArgument(fault.kind(), random)));
         return faults;
     }
 
     /** Machines that join one after the other, first as learners or directly as voters. */
-    public static List<Fault> growth(SplittableRandom random, int spares, Duration during) {
+    public static List<Fault> growth(SplittableRandom random, int spares, Duration duration) {
         var joins = new ArrayList<Fault>();
-        long gapNanos = during.toNanos() / (spares + 1);
+        long gapNanos = duration.toNanos() / (spares + 1);
         for (int i = 0; i < spares; i++) {
             long at = i * gapNanos + random.nextLong(gapNanos);
             joins.add(new Fault(at, Kind.MEMBER_JOINS, 0, 0, random.nextInt(2)));
@@ -110,7 +115,7 @@ public final class FaultGenerator {
     }
 
     /** The largest clock drift of these faults, e.g. 0.01 for one percent. */
-    public static double drift(List<Fault> faults) {
+    public static double maxClockDrift(List<Fault> faults) {
         return faults.stream()
                 .filter(fault -> fault.kind() == Kind.CLOCK_DRIFT)
                 .mapToDouble(fault -> Math.abs(fault.argument()) / 1000.0)
@@ -119,14 +124,14 @@ public final class FaultGenerator {
     }
 
     /** In one of four seeds: faults of a minority that begin at that time, while everything else heals. */
-    public static List<Fault> ofMinority(SplittableRandom random, int machines, Duration from) {
+    public static List<Fault> ofMinority(SplittableRandom random, int hosts, Duration from) {
         var faults = new ArrayList<Fault>();
-        int most = random.nextInt(4) == 0 ? (machines - 1) / 2 : 0;
-        int first = random.nextInt(machines);
-        for (int i = 0; i < most && (i == 0 || random.nextBoolean()); i++) {
-            var kind = OF_MINORITIES.get(random.nextInt(OF_MINORITIES.size()));
-            int machine = i == 0 && random.nextBoolean() ? Fault.LEADER : (first + i) % machines;
-            faults.add(new Fault(from.toNanos(), kind, machine, UNTIL_ALL_HEALS, bearable(kind, random)));
+        int maxFaults = random.nextInt(4) == 0 ? (hosts - 1) / 2 : 0;
+        int first = random.nextInt(hosts);
+        for (int i = 0; i < maxFaults && (i == 0 || random.nextBoolean()); i++) {
+            var kind = MINORITY_KINDS.get(random.nextInt(MINORITY_KINDS.size()));
+            int host = i == 0 && random.nextBoolean() ? Fault.LEADER : (first + i) % hosts;
+            faults.add(new Fault(from.toNanos(), kind, host, UNTIL_HEALED_NANOS, tolerableArgument(kind, random)));
         }
         return faults;
     }
@@ -135,16 +140,16 @@ public final class FaultGenerator {
      * A strength with which calls are still answered if the affected member keeps leading. For example, some slow syncs in a row
      * must not take an election timeout, because the leader would then hand over.
      */
-    private static int bearable(Kind kind, SplittableRandom random) {
+    private static int tolerableArgument(Kind kind, SplittableRandom random) {
         return switch (kind) {
-            case CUT_PAIR -> random.nextInt(3);
+            case DISCONNECT_PAIR -> random.nextInt(3);
             case SLOW_DISK -> 1 << random.nextInt(7);
-            case SLOW_NET -> AffectedLinks.OF_ONE.with(1 << random.nextInt(8));
+            case SLOW_NET -> AffectedLinks.HOST_LINKS.argument(1 << random.nextInt(8));
             default -> 0;
         };
     }
 
-    private static List<Kind> some(List<Kind> all, SplittableRandom random) {
+    private static List<Kind> randomSubset(List<Kind> all, SplittableRandom random) {
         var kinds = new ArrayList<Kind>();
         for (var kind : all) {
             if (random.nextInt(3) == 0) kinds.add(kind);
@@ -154,10 +159,10 @@ public final class FaultGenerator {
     }
 
     private static List<Fault> draw(
-            List<Kind> kinds, long meanGapNanos, int members, Duration during, SplittableRandom random) {
+            List<Kind> kinds, long meanGapNanos, int members, Duration duration, SplittableRandom random) {
         var faults = new ArrayList<Fault>();
         for (long at = random.nextLong(meanGapNanos * 2);
-                at < during.toNanos();
+                at < duration.toNanos();
                 at += random.nextLong(meanGapNanos * 2)) {
             var fault = of(kinds.get(random.nextInt(kinds.size())), at, members, random);
             if (members > 1 || fault.fitsOneMember()) faults.add(fault);
@@ -166,11 +171,11 @@ public final class FaultGenerator {
     }
 
     private static Fault of(Kind kind, long at, int members, SplittableRandom random) {
-        int machine = kind == Kind.MOVE_LEADER ? random.nextInt(members) : random.nextInt(members + 1) - 1;
+        int host = kind == Kind.MOVE_LEADER ? random.nextInt(members) : random.nextInt(members + 1) - 1;
         long duration = random.nextInt(3) == 0 ? random.nextLong(8_000_000_000L) : random.nextLong(1_500_000_000L);
         int argument =
                 switch (kind) {
-                    case DIE_AT_FAILPOINT -> random.nextInt(1000);
+                    case CRASH_AT_FAILPOINT -> random.nextInt(1000);
                     case DISK_ERRORS -> 1 << random.nextInt(10);
                     case DISK_FULL -> 1 << random.nextInt(17);
                     case FLIPPED_BIT -> random.nextInt(8);
@@ -179,11 +184,11 @@ public final class FaultGenerator {
                     case CLOCK_DRIFT -> random.nextInt(200) - 100;
                     case SPLIT, SPLIT_ONE_WAY -> members > 1 ? random.nextInt((1 << (members - 1)) - 1) : 0;
                     case RING -> members > 3 ? random.nextInt(2) : 1; // in a ring of three all are neighbours
-                    case LOSSY -> AffectedLinks.drawn(random, members).with(10 + random.nextInt(300));
+                    case LOSSY -> AffectedLinks.random(random, members).argument(10 + random.nextInt(300));
                     case MEMBER_JOINS, MEMBER_REPLACED -> random.nextInt(2);
-                    case SLOW_NET -> AffectedLinks.drawn(random, members).with(1 << random.nextInt(10));
+                    case SLOW_NET -> AffectedLinks.random(random, members).argument(1 << random.nextInt(10));
                     default -> 0;
                 };
-        return new Fault(at, kind, machine, duration, argument);
+        return new Fault(at, kind, host, duration, argument);
     }
 }

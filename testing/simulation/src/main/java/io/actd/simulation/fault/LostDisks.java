@@ -1,8 +1,8 @@
 package io.actd.simulation.fault;
 
 import io.actd.simulation.check.StabilityTracker;
-import io.actd.simulation.cluster.Machine;
-import io.actd.simulation.cluster.Machine.End;
+import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
@@ -14,61 +14,61 @@ import java.util.stream.IntStream;
  * that the cluster can repair itself, or it has not, and the cluster must wait until the disks are back.
  */
 public final class LostDisks {
-    private static final long LOOK_AGAIN_NANOS = 100_000_000L;
+    private static final long POLL_NANOS = 100_000_000L;
 
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final MemberChanges changes;
-    private final DiskCorruptions repairs;
-    private final StabilityTracker calm;
+    private final DiskCorruptions corruptions;
+    private final StabilityTracker stability;
     private final VirtualProcess process;
 
     public LostDisks(
-            List<Machine> machines,
+            List<Host> hosts,
             MemberChanges changes,
-            DiskCorruptions repairs,
+            DiskCorruptions corruptions,
             RunQueue queue,
-            StabilityTracker calm) {
-        this.machines = machines;
+            StabilityTracker stability) {
+        this.hosts = hosts;
         this.changes = changes;
-        this.repairs = repairs;
-        this.calm = calm;
+        this.corruptions = corruptions;
+        this.stability = stability;
         this.process = new VirtualProcess("lost", queue, 1);
     }
 
     /** True if every member that lost its disk votes again. */
     public boolean isIdle() {
-        return machines.stream().noneMatch(Machine::hasForgotten);
+        return hosts.stream().noneMatch(Host::hasLostState);
     }
 
     /** Loses a machine's disk for good, if a majority keeps its disks. */
-    void lose(Machine machine, Runnable votesAgain) {
+    void lose(Host host, Runnable onRecovered) {
         var members = members();
-        long forgetful = members.stream().filter(Machine::hasForgotten).count();
+        long withoutState = members.stream().filter(Host::hasLostState).count();
         // Founders know only each other: without any founder's disk they would found a new cluster.
-        boolean lastFounder = members.stream().noneMatch(other -> other.isFounder() && other != machine);
-        boolean bearable = 2 * (forgetful + 1) < members.size() && !lastFounder;
-        if (!bearable || !isOrderly() || !machine.isInService() || machine.hasForgotten()) return;
-        calm.wrongs();
-        machine.loseDisk(End.KILLED);
-        awaitVote(machine, votesAgain);
+        boolean lastInitialMember = members.stream().noneMatch(other -> other.isInitialMember() && other != host);
+        boolean tolerable = 2 * (withoutState + 1) < members.size() && !lastInitialMember;
+        if (!tolerable || !isOperatorIdle() || !host.isInService() || host.hasLostState()) return;
+        stability.onFaultStarted();
+        host.loseDisk(ExitCause.KILLED);
+        awaitVote(host, onRecovered);
     }
 
     /** Resets a follower's disk to an earlier state. Its leader knows how much the follower had acknowledged. */
-    void putBack(Machine machine, Runnable putBack, Runnable votesAgain) {
-        var api = machine.api();
-        if (!isIdle() || !isOrderly() || api == null || api.status().isLeader()) return;
-        calm.wrongs();
-        putBack.run();
-        awaitVote(machine, votesAgain);
+    void rollBack(Host host, Runnable rollBack, Runnable onRecovered) {
+        var api = host.api();
+        if (!isIdle() || !isOperatorIdle() || api == null || api.status().isLeader()) return;
+        stability.onFaultStarted();
+        rollBack.run();
+        awaitVote(host, onRecovered);
     }
 
-    private void awaitVote(Machine machine, Runnable then) {
-        process.after(LOOK_AGAIN_NANOS, "votes?", () -> {
-            if (machine.hasForgotten()) {
-                awaitVote(machine, then);
+    private void awaitVote(Host host, Runnable then) {
+        process.after(POLL_NANOS, "votes?", () -> {
+            if (host.hasLostState()) {
+                awaitVote(host, then);
                 return;
             }
-            calm.rights();
+            stability.onFaultEnded();
             then.run();
         });
     }
@@ -78,27 +78,29 @@ public final class LostDisks {
      * nothing if no founder would keep its disk, because founders without disks ask only each other, and would found a new
      * cluster.
      */
-    Optional<Runnable> loseMajority(Machine first) {
+    Optional<Runnable> loseMajority(Host first) {
         var members = members();
-        if (members.size() < 3 || !isIdle() || !isOrderly() || !first.isInService()) return Optional.empty();
+        if (members.size() < 3 || !isIdle() || !isOperatorIdle() || !first.isInService()) return Optional.empty();
         int from = members.indexOf(first);
-        var hit = IntStream.rangeClosed(from, from + members.size() / 2)
+        var targets = IntStream.rangeClosed(from, from + members.size() / 2)
                 .mapToObj(i -> members.get(i % members.size()))
                 .toList();
         // Before the cluster has served, the empty disks could found it. They would be lost when the old disks are
         // back.
-        if (members.stream().noneMatch(machine -> machine.isFounder() && machine.votes() && !hit.contains(machine)))
+        if (members.stream()
+                .noneMatch(host -> host.isInitialMember() && host.isActiveVoter() && !targets.contains(host)))
             return Optional.empty();
-        var back = hit.stream().map(machine -> machine.loseDisk(End.KILLED)).toList();
-        return Optional.of(() -> back.forEach(Runnable::run));
+        var restores =
+                targets.stream().map(host -> host.loseDisk(ExitCause.KILLED)).toList();
+        return Optional.of(() -> restores.forEach(Runnable::run));
     }
 
-    private List<Machine> members() {
-        return machines.stream().filter(Machine::isInService).toList();
+    private List<Host> members() {
+        return hosts.stream().filter(Host::isInService).toList();
     }
 
     /** True if no change of members and no repair is running. */
-    private boolean isOrderly() {
-        return changes.isIdle() && repairs.isIdle();
+    private boolean isOperatorIdle() {
+        return changes.isIdle() && corruptions.isIdle();
     }
 }

@@ -5,8 +5,8 @@ import io.actd.actors.bootstrap.JoinMessage.Described;
 import io.actd.actors.member.MemberApi;
 import io.actd.protocol.api.Member;
 import io.actd.simulation.check.StabilityTracker;
-import io.actd.simulation.cluster.Machine;
-import io.actd.simulation.cluster.Machine.End;
+import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.VirtualProcess;
 import java.util.List;
@@ -20,21 +20,21 @@ import java.util.function.Predicate;
  * change is done.
  */
 public final class MemberChanges {
-    private static final long AGAIN_NANOS = 700_000_000L;
-    private static final long FAREWELL_NANOS = 2_000_000_000L;
+    private static final long RETRY_NANOS = 700_000_000L;
+    private static final long DECOMMISSION_DELAY_NANOS = 2_000_000_000L;
     private static final long FIRST_NEW_ID = 0x1001;
 
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final SplittableRandom random;
-    private final StabilityTracker calm;
+    private final StabilityTracker stability;
     private final VirtualProcess process;
     private long nextId = FIRST_NEW_ID;
     private boolean busy;
 
-    public MemberChanges(List<Machine> machines, RunQueue queue, SplittableRandom random, StabilityTracker calm) {
-        this.machines = machines;
+    public MemberChanges(List<Host> hosts, RunQueue queue, SplittableRandom random, StabilityTracker stability) {
+        this.hosts = hosts;
         this.random = random;
-        this.calm = calm;
+        this.stability = stability;
         this.process = new VirtualProcess("op", queue, 1);
     }
 
@@ -44,48 +44,47 @@ public final class MemberChanges {
     }
 
     /** Removes the machine's member, if there are other voters. */
-    void leave(Machine machine, Runnable done) {
-        if (begins(machine.isInService() && voters() > 1)) takeOut(machine, () -> end(done));
+    void leave(Host host, Runnable done) {
+        if (tryBegin(host.isInService() && voters() > 1)) remove(host, () -> finish(done));
     }
 
     /** Adds a machine that is out of service, if there is one. */
     void join(boolean asLearner, Runnable done) {
-        var spare = machines.stream().filter(machine -> !machine.isInService()).findFirst();
-        if (begins(spare.isPresent() && voters() > 0)) bringIn(spare.orElseThrow(), asLearner, () -> end(done));
+        var spare = hosts.stream().filter(host -> !host.isInService()).findFirst();
+        if (tryBegin(spare.isPresent() && voters() > 0)) add(spare.orElseThrow(), asLearner, () -> finish(done));
     }
 
     /** Removes the machine's member, and adds the machine again with an empty disk. */
-    void replace(Machine machine, boolean asLearner, Runnable done) {
-        if (begins(machine.isInService() && voters() > 1))
-            takeOut(machine, () -> bringIn(machine, asLearner, () -> end(done)));
+    void replace(Host host, boolean asLearner, Runnable done) {
+        if (tryBegin(host.isInService() && voters() > 1)) remove(host, () -> add(host, asLearner, () -> finish(done)));
     }
 
     /** Replaces a member that no longer starts, even while there is no leader. */
-    void replaceDamaged(Machine machine, boolean asLearner, Runnable done) {
+    void replaceCorrupt(Host host, boolean asLearner, Runnable done) {
         if (busy) throw new IllegalStateException("another change is under way");
         busy = true;
-        calm.wrongs();
-        takeOut(machine, () -> bringIn(machine, asLearner, () -> end(done)));
+        stability.onFaultStarted();
+        remove(host, () -> add(host, asLearner, () -> finish(done)));
     }
 
-    private boolean begins(boolean possible) {
-        boolean damaged = machines.stream().anyMatch(machine -> machine.disk().isDamaged() || machine.hasForgotten());
-        if (busy || damaged || !possible) return false;
+    private boolean tryBegin(boolean possible) {
+        boolean degraded = hosts.stream().anyMatch(host -> host.disk().isCorrupt() || host.hasLostState());
+        if (busy || degraded || !possible) return false;
         busy = true;
-        calm.wrongs();
+        stability.onFaultStarted();
         return true;
     }
 
-    private void end(Runnable done) {
+    private void finish(Runnable done) {
         busy = false;
-        calm.rights();
+        stability.onFaultEnded();
         done.run();
     }
 
     /** The number of voters according to the leader, 0 if there is none. */
     private int voters() {
-        for (var machine : machines) {
-            var api = machine.api();
+        for (var host : hosts) {
+            var api = host.api();
             if (api != null && api.status().isLeader())
                 return api.state().membership().voters().size();
         }
@@ -94,59 +93,59 @@ public final class MemberChanges {
 
     // ---- out
 
-    private void takeOut(Machine machine, Runnable then) {
-        long id = machine.memberId();
-        machine.mayEnd();
-        until(id, Described::removed, new MemberChange.Remove(id), seen -> farewell(machine, then));
+    private void remove(Host host, Runnable then) {
+        long id = host.memberId();
+        host.allowExit();
+        retryUntil(id, Described::removed, new MemberChange.Remove(id), description -> decommissionLater(host, then));
     }
 
     /**
      * A removed member ends by itself when it learns of its removal; otherwise it is killed here. This must not be too early:
      * with two voters, the other voter must first learn from the removed member that it is alone.
      */
-    private void farewell(Machine machine, Runnable then) {
-        process.after(FAREWELL_NANOS + random.nextLong(FAREWELL_NANOS), "retire", () -> {
-            machine.retire();
-            machine.end(End.KILLED);
+    private void decommissionLater(Host host, Runnable then) {
+        process.after(DECOMMISSION_DELAY_NANOS + random.nextLong(DECOMMISSION_DELAY_NANOS), "retire", () -> {
+            host.decommission();
+            host.stop(ExitCause.KILLED);
             then.run();
         });
     }
 
     // ---- in
 
-    private void bringIn(Machine machine, boolean asLearner, Runnable then) {
+    private void add(Host host, boolean asLearner, Runnable then) {
         long id = nextId++;
         var added = Member.newBuilder()
                 .setID(id)
-                .addAllPeerURLs(machine.config().self().getPeerURLsList())
+                .addAllPeerURLs(host.config().self().getPeerURLsList())
                 .setIsLearner(asLearner)
                 .build();
-        until(id, seen -> isMember(seen, id), new MemberChange.Add(added), seen -> {
-            machine.enlist(id, seen.cluster().members());
-            machine.start();
-            promote(machine, id, then);
+        retryUntil(id, description -> isMember(description, id), new MemberChange.Add(added), description -> {
+            host.recommission(id, description.cluster().members());
+            host.start();
+            promote(host, id, then);
         });
     }
 
     /** If the cluster replaces the learner because its disk was lost, the new learner is promoted instead. */
-    private void promote(Machine machine, long id, Runnable then) {
-        until(id, now -> isVoter(now, id) || currentId(machine, id) != id, new MemberChange.Promote(id), now -> {
+    private void promote(Host host, long id, Runnable then) {
+        retryUntil(id, now -> isVoter(now, id) || currentId(host, id) != id, new MemberChange.Promote(id), now -> {
             if (isVoter(now, id)) then.run();
-            else promote(machine, currentId(machine, id), then);
+            else promote(host, currentId(host, id), then);
         });
     }
 
     /** The id of the member that runs on this machine, if the cluster knows it; otherwise the given one. */
-    private static long currentId(Machine machine, long otherwise) {
-        var api = machine.api();
-        return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : otherwise;
+    private static long currentId(Host host, long fallback) {
+        var api = host.api();
+        return api != null && api.state().membership().contains(api.memberId()) ? api.memberId() : fallback;
     }
 
     /**
      * Requests a change. If the leader of two voters is to be removed, it first hands over the leadership. Otherwise, if the
      * other voter is down at that time, it would wait for ever for the vote of the removed member.
      */
-    private static void ask(MemberApi api, MemberChange change) {
+    private static void request(MemberApi api, MemberChange change) {
         var voters = api.state().membership().voters();
         var status = api.status();
         if (change instanceof MemberChange.Remove(long id) && voters.size() == 2 && status.leader() == id) {
@@ -157,13 +156,13 @@ public final class MemberChanges {
         }
     }
 
-    private static boolean isMember(Described seen, long id) {
-        return seen.cluster().members().stream().anyMatch(member -> member.getID() == id);
+    private static boolean isMember(Described description, long id) {
+        return description.cluster().members().stream().anyMatch(member -> member.getID() == id);
     }
 
-    private static boolean isVoter(Described seen, long id) {
-        var members = seen.cluster().members();
-        boolean isAwaited = seen.cluster().disks().getOrDefault(id, id) == 0;
+    private static boolean isVoter(Described description, long id) {
+        var members = description.cluster().members();
+        boolean isAwaited = description.cluster().disks().getOrDefault(id, id) == 0;
         return !isAwaited && members.stream().anyMatch(member -> member.getID() == id && !member.getIsLearner());
     }
 
@@ -172,19 +171,20 @@ public final class MemberChanges {
      * not serve clients: if a single member has added a second voter and loses power, it serves only after that voter has
      * started.
      *
-     * @param about the member that is changed
+     * @param memberId the member that is changed
      */
-    private void until(long about, Predicate<Described> applied, MemberChange change, Consumer<Described> then) {
-        for (var machine : machines) {
-            if (machine.describe(about) instanceof Described seen && applied.test(seen)) {
-                then.accept(seen);
+    private void retryUntil(
+            long memberId, Predicate<Described> applied, MemberChange change, Consumer<Described> then) {
+        for (var host : hosts) {
+            if (host.describe(memberId) instanceof Described description && applied.test(description)) {
+                then.accept(description);
                 return;
             }
         }
-        var asked = machines.get(random.nextInt(machines.size()));
-        var api = asked.api();
-        var its = asked.process();
-        if (api != null && its != null) its.soon("api", () -> ask(api, change));
-        process.after(random.nextLong(AGAIN_NANOS), "again", () -> until(about, applied, change, then));
+        var target = hosts.get(random.nextInt(hosts.size()));
+        var api = target.api();
+        var targetProcess = target.process();
+        if (api != null && targetProcess != null) targetProcess.submit("api", () -> request(api, change));
+        process.after(random.nextLong(RETRY_NANOS), "again", () -> retryUntil(memberId, applied, change, then));
     }
 }

@@ -2,8 +2,8 @@ package io.actd.simulation.fault;
 
 import io.actd.protocol.Outcome;
 import io.actd.simulation.check.StabilityTracker;
-import io.actd.simulation.cluster.Machine;
-import io.actd.simulation.cluster.Machine.End;
+import io.actd.simulation.cluster.Host;
+import io.actd.simulation.cluster.Host.ExitCause;
 import io.actd.simulation.cluster.NetworkFaults;
 import io.actd.simulation.cluster.SimulatedNetwork;
 import io.actd.simulation.scheduler.RunQueue;
@@ -55,44 +55,44 @@ public final class Nemesis {
             "disk-identity-before-rename",
             "disk-identity-after-rename-before-dirsync");
 
-    private static final String TEARING = "wal-after-write-before-sync";
-    private static final int TEARS = 3;
+    private static final String TORN_WRITE_FAILPOINT = "wal-after-write-before-sync";
+    private static final int TORN_WRITE_ATTEMPTS = 3;
 
-    private final List<Machine> machines;
+    private final List<Host> hosts;
     private final SimulatedNetwork network;
     private final RunQueue queue;
-    private final StabilityTracker calm;
+    private final StabilityTracker stability;
     private final MemberChanges changes;
-    private final DiskCorruptions repairs;
+    private final DiskCorruptions corruptions;
     private final LostDisks lostDisks;
     private final VirtualProcess process;
-    private final Map<Fault.Kind, Integer> happened = new EnumMap<>(Fault.Kind.class);
-    private final Map<String, Integer> deaths = new TreeMap<>();
+    private final Map<Fault.Kind, Integer> effectiveFaults = new EnumMap<>(Fault.Kind.class);
+    private final Map<String, Integer> crashes = new TreeMap<>();
     private final List<Runnable> toUndo = new ArrayList<>();
-    private long lossesTogether;
-    private boolean over;
+    private long clusterWideLosses;
+    private boolean finished;
 
-    /** @param calm hears of all faults */
+    /** @param stability hears of all faults */
     public Nemesis(
-            List<Machine> machines,
+            List<Host> hosts,
             SimulatedNetwork network,
             RunQueue queue,
-            StabilityTracker calm,
+            StabilityTracker stability,
             MemberChanges changes,
-            DiskCorruptions repairs,
+            DiskCorruptions corruptions,
             LostDisks lostDisks) {
-        this.calm = calm;
+        this.stability = stability;
         this.changes = changes;
-        this.repairs = repairs;
+        this.corruptions = corruptions;
         this.lostDisks = lostDisks;
-        this.machines = machines;
+        this.hosts = hosts;
         this.network = network;
         this.queue = queue;
         this.process = new VirtualProcess("!", queue, 1);
     }
 
     /** Schedules all faults. Those with time 0 begin now, before any machine starts. */
-    public void plan(List<Fault> faults) {
+    public void schedule(List<Fault> faults) {
         for (var fault : faults) {
             if (fault.atNanos() == 0) begin(fault);
             else process.after(fault.atNanos(), "fault", () -> begin(fault));
@@ -100,28 +100,31 @@ public final class Nemesis {
     }
 
     /** How often each kind took effect; a fault with a duration counts at its end. */
-    public Map<Fault.Kind, Integer> happened() {
-        return happened;
+    public Map<Fault.Kind, Integer> effectiveFaults() {
+        return effectiveFaults;
     }
 
     /** How often a process died at each failpoint, without failpoints at which none did. */
-    public Map<String, Integer> deaths() {
-        return deaths;
+    public Map<String, Integer> crashes() {
+        return crashes;
     }
 
     /** How often a single machine lost data in a power loss, planned or at a failpoint. */
-    public long losses() {
-        return machines.stream().mapToLong(machine -> machine.disk().losses()).sum() - lossesTogether;
+    public long singleHostPowerLosses() {
+        return hosts.stream()
+                        .mapToLong(target -> target.disk().lossyPowerFailures())
+                        .sum()
+                - clusterWideLosses;
     }
 
     /** Ends all faults, and begins no more. */
     public void healAll() {
-        over = true;
+        finished = true;
         undoAll();
     }
 
     private void undoAll() {
-        machines.forEach(Machine::disarm);
+        hosts.forEach(Host::disarm);
         var all = List.copyOf(toUndo);
         toUndo.clear();
         all.forEach(Runnable::run);
@@ -133,88 +136,87 @@ public final class Nemesis {
      *
      * @return the machines without faults, which can all reach each other
      */
-    public List<Machine> healAllBut(List<Fault> minority) {
+    public List<Host> healAllBut(List<Fault> minority) {
         undoAll();
-        var members = machines.stream().filter(Machine::isInService).toList();
-        var hit = new LinkedHashSet<Machine>();
-        var deaf = new HashSet<Machine>();
+        var members = hosts.stream().filter(Host::isInService).toList();
+        var affected = new LinkedHashSet<Host>();
+        var disconnected = new HashSet<Host>();
         for (var fault : minority) {
-            var machine = machine(fault);
-            if (machine == null || !members.contains(machine) || 2 * (hit.size() + 1) >= members.size()) continue;
-            hit.add(machine);
-            if (fault.kind() == Fault.Kind.CUT_PAIR) deaf.add(neighbour(machine));
-            begin(fault.at(machines.indexOf(machine)));
+            var target = target(fault);
+            if (target == null || !members.contains(target) || 2 * (affected.size() + 1) >= members.size()) continue;
+            affected.add(target);
+            if (fault.kind() == Fault.Kind.DISCONNECT_PAIR) disconnected.add(neighbour(target));
+            begin(fault.onHost(hosts.indexOf(target)));
         }
-        over = true;
+        finished = true;
         return members.stream()
-                .filter(one -> !hit.contains(one) && !deaf.contains(one))
+                .filter(one -> !affected.contains(one) && !disconnected.contains(one))
                 .toList();
     }
 
     private void begin(Fault fault) {
-        var machine = machine(fault);
-        if (over || machine == null) return;
-        calm.disturbed();
-        queue.trace().event(queue.now(), "!", fault + " at " + machine.name());
+        var target = target(fault);
+        if (finished || target == null) return;
+        stability.recordDisturbance();
+        queue.trace().event(queue.now(), "!", fault + " at " + target.name());
         boolean effect =
                 switch (fault.kind()) {
-                    case KILL -> machine.end(End.KILLED);
-                    case POWER_LOSS -> machine.end(End.POWER_LOST);
-                    case POWER_LOSS_OF_ALL -> endAll();
-                    case DIE_AT_FAILPOINT -> dieAt(machine, fault);
-                    case DIE_IN_FIRST_START -> dieInFirstStart(machine, fault);
-                    case OFF -> switchOff(machine, fault);
-                    case NO_CALLS -> loseCalls(machine, fault);
-                    case PAUSE -> pause(machine, fault);
-                    case SLOW_DISK -> slowDisk(machine, fault);
-                    case DISK_ERRORS -> failDisk(machine, fault);
-                    case DISK_FULL -> fillDisk(machine, fault);
-                    case FLIPPED_BIT -> later(() -> flipBit(machine, fault));
-                    case DISK_LOST -> later(() -> lostDisks.lose(machine, () -> count(fault)));
-                    case DISKS_MISSING -> loseForAWhile(machine, fault);
-                    case DISK_COPIED -> copyDisk(machine, fault);
-                    case DISK_PUT_BACK -> later(() -> putBackLater(machine, fault));
-                    case CLOCK_JUMP -> jump(machine, fault.argument());
-                    case CLOCK_DRIFT -> drift(machine, fault.argument());
-                    case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, CUT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
-                        cut(fault, machine);
-                    case LOSSY -> weather(fault, machine, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
+                    case KILL -> target.stop(ExitCause.KILLED);
+                    case POWER_LOSS -> target.stop(ExitCause.POWER_LOST);
+                    case POWER_LOSS_OF_ALL -> powerOffAll();
+                    case CRASH_AT_FAILPOINT -> crashAt(target, fault);
+                    case CRASH_IN_FIRST_START -> crashInFirstStart(target, fault);
+                    case OFF -> switchOff(target, fault);
+                    case DROP_CLIENT_CALLS -> dropCalls(target, fault);
+                    case PAUSE -> pause(target, fault);
+                    case SLOW_DISK -> slowDisk(target, fault);
+                    case DISK_ERRORS -> failDisk(target, fault);
+                    case DISK_FULL -> fillDisk(target, fault);
+                    case FLIPPED_BIT -> countsLater(() -> flipBit(target, fault));
+                    case DISK_LOST -> countsLater(() -> lostDisks.lose(target, () -> count(fault)));
+                    case DISKS_MISSING -> loseDisksTemporarily(target, fault);
+                    case DISK_CLONED -> cloneDisk(target, fault);
+                    case DISK_ROLLBACK -> countsLater(() -> rollBackLater(target, fault));
+                    case CLOCK_JUMP -> jumpClock(target, fault.argument());
+                    case CLOCK_DRIFT -> driftClock(target, fault.argument());
+                    case ISOLATE, ISOLATE_INBOUND, ISOLATE_OUTBOUND, DISCONNECT_PAIR, SPLIT, SPLIT_ONE_WAY, RING ->
+                        partition(fault, target);
+                    case LOSSY ->
+                        degradeNetwork(fault, target, new NetworkFaults(0, AffectedLinks.strength(fault), 50, 200));
                     case SLOW_NET ->
-                        weather(
-                                fault,
-                                machine,
-                                new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
-                    case MOVE_LEADER -> moveLeader(machine, fault);
-                    case MEMBER_LEAVES -> later(() -> changes.leave(machine, () -> count(fault)));
-                    case MEMBER_JOINS -> later(() -> changes.join(fault.argument() % 2 == 0, () -> count(fault)));
+                        degradeNetwork(
+                                fault, target, new NetworkFaults(AffectedLinks.strength(fault) * 1_000_000L, 0, 0, 50));
+                    case MOVE_LEADER -> moveLeader(target, fault);
+                    case MEMBER_LEAVES -> countsLater(() -> changes.leave(target, () -> count(fault)));
+                    case MEMBER_JOINS -> countsLater(() -> changes.join(fault.argument() % 2 == 0, () -> count(fault)));
                     case MEMBER_REPLACED ->
-                        later(() -> changes.replace(machine, fault.argument() % 2 == 0, () -> count(fault)));
+                        countsLater(() -> changes.replace(target, fault.argument() % 2 == 0, () -> count(fault)));
                 };
         if (effect) count(fault);
     }
 
     /** Begins a fault that counts itself later, when it has taken effect. */
-    private static boolean later(Runnable begin) {
+    private static boolean countsLater(Runnable begin) {
         begin.run();
         return false;
     }
 
     private void count(Fault fault) {
-        happened.merge(fault.kind(), 1, Integer::sum);
+        effectiveFaults.merge(fault.kind(), 1, Integer::sum);
     }
 
-    private @Nullable Machine machine(Fault fault) {
-        return fault.machine() == Fault.LEADER ? leader() : machines.get(fault.machine());
+    private @Nullable Host target(Fault fault) {
+        return fault.host() == Fault.LEADER ? leader() : hosts.get(fault.host());
     }
 
-    private Machine neighbour(Machine machine) {
-        return machines.get((machines.indexOf(machine) + 1) % machines.size());
+    private Host neighbour(Host target) {
+        return hosts.get((hosts.indexOf(target) + 1) % hosts.size());
     }
 
-    private @Nullable Machine leader() {
-        for (var machine : machines) {
-            var api = machine.api();
-            if (api != null && api.status().isLeader()) return machine;
+    private @Nullable Host leader() {
+        for (var target : hosts) {
+            var api = target.api();
+            if (api != null && api.status().isLeader()) return target;
         }
         return null;
     }
@@ -222,11 +224,11 @@ public final class Nemesis {
     private void undoAfter(Fault fault, Runnable undo) {
         Runnable once = () -> {
             undo.run();
-            calm.rights();
+            stability.onFaultEnded();
         };
-        calm.wrongs();
+        stability.onFaultStarted();
         toUndo.add(once);
-        process.after(fault.forNanos(), "undo", () -> {
+        process.after(fault.durationNanos(), "undo", () -> {
             if (toUndo.remove(once)) once.run();
         });
     }
@@ -242,148 +244,148 @@ public final class Nemesis {
     }
 
     /** Ends all machines by a power loss; counts if at least one has lost data. */
-    private boolean endAll() {
-        long losers =
-                machines.stream().filter(machine -> machine.end(End.POWER_LOST)).count();
-        lossesTogether += losers;
-        return losers > 0;
+    private boolean powerOffAll() {
+        long withLostData = hosts.stream()
+                .filter(target -> target.stop(ExitCause.POWER_LOST))
+                .count();
+        clusterWideLosses += withLostData;
+        return withLostData > 0;
     }
 
-    private boolean loseForAWhile(Machine first, Fault fault) {
-        var back = lostDisks.loseMajority(first);
-        if (back.isEmpty()) return false;
-        undoAfter(fault, back.get());
+    private boolean loseDisksTemporarily(Host first, Fault fault) {
+        var restore = lostDisks.loseMajority(first);
+        if (restore.isEmpty()) return false;
+        undoAfter(fault, restore.get());
         return true;
     }
 
-    private boolean copyDisk(Machine machine, Fault fault) {
-        var copy = machine.startCopy();
+    private boolean cloneDisk(Host target, Fault fault) {
+        var copy = target.startClone();
         if (copy == null) return false;
-        undoAfter(fault, copy::die);
+        undoAfter(fault, copy::kill);
         return true;
     }
 
-    private void putBackLater(Machine machine, Fault fault) {
-        var putBack = machine.imageOfDisk();
-        process.after(fault.forNanos(), "image", () -> lostDisks.putBack(machine, putBack, () -> count(fault)));
+    private void rollBackLater(Host target, Fault fault) {
+        var rollBack = target.backUpDisk();
+        process.after(fault.durationNanos(), "image", () -> lostDisks.rollBack(target, rollBack, () -> count(fault)));
     }
 
     /**
      * Counts when the process has died there. Failpoints of repairs need a torn log, which only a power loss during a write
      * leaves.
      */
-    private boolean dieAt(Machine machine, Fault fault) {
+    private boolean crashAt(Host target, Fault fault) {
         int number = fault.argument();
-        var how = number % 2 == 0 ? End.POWER_LOST : End.KILLED;
+        var cause = number % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
         var failpoint = FAILPOINTS.get(number / 2 % FAILPOINTS.size());
-        if (failpoint.contains("-repair-")) tear(machine, fault, TEARS);
-        dieAt(machine, failpoint, how, fault);
+        if (failpoint.contains("-repair-")) tearWrites(target, fault, TORN_WRITE_ATTEMPTS);
+        crashAt(target, failpoint, cause, fault);
         return false;
     }
 
     /** Counts when the process has died at that operation. */
-    private boolean dieInFirstStart(Machine machine, Fault fault) {
-        var how = fault.argument() % 2 == 0 ? End.POWER_LOST : End.KILLED;
-        machine.dieInFirstStart(fault.argument(), how, () -> count(fault));
+    private boolean crashInFirstStart(Host target, Fault fault) {
+        var cause = fault.argument() % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
+        target.crashInFirstStart(fault.argument(), cause, () -> count(fault));
         return false;
     }
 
     /** Causes several power losses during writes, because not each leaves a torn log. */
-    private void tear(Machine machine, Fault fault, int times) {
-        machine.dieAt(TEARING, End.POWER_LOST, () -> {
-            deaths.merge(TEARING, 1, Integer::sum);
+    private void tearWrites(Host target, Fault fault, int times) {
+        target.crashAt(TORN_WRITE_FAILPOINT, ExitCause.POWER_LOST, () -> {
+            crashes.merge(TORN_WRITE_FAILPOINT, 1, Integer::sum);
             count(fault);
-            if (times > 1) tear(machine, fault, times - 1);
+            if (times > 1) tearWrites(target, fault, times - 1);
         });
     }
 
-    private void dieAt(Machine machine, String failpoint, End how, Fault fault) {
-        machine.dieAt(failpoint, how, () -> {
-            deaths.merge(failpoint, 1, Integer::sum);
+    private void crashAt(Host target, String failpoint, ExitCause cause, Fault fault) {
+        target.crashAt(failpoint, cause, () -> {
+            crashes.merge(failpoint, 1, Integer::sum);
             count(fault);
         });
     }
 
-    private boolean pause(Machine machine, Fault fault) {
-        var paused = machine.process();
+    private boolean pause(Host target, Fault fault) {
+        var paused = target.process();
         if (paused == null || paused.isPaused()) return false;
         paused.pause();
-        return undoAfter(fault, paused::heldUp, paused::resume);
+        return undoAfter(fault, paused::parkedTasks, paused::resume);
     }
 
-    private boolean switchOff(Machine machine, Fault fault) {
-        machine.keepsOff(true);
-        boolean ran = machine.end(End.KILLED);
+    private boolean switchOff(Host target, Fault fault) {
+        target.setPoweredOff(true);
+        boolean wasRunning = target.stop(ExitCause.KILLED);
         undoAfter(fault, () -> {
-            machine.keepsOff(false);
-            if (!machine.isRunning() && machine.isToRun()) machine.start();
+            target.setPoweredOff(false);
+            if (!target.isRunning() && target.shouldRun()) target.start();
         });
-        return ran;
+        return wasRunning;
     }
 
-    private boolean loseCalls(Machine machine, Fault fault) {
-        machine.losesCalls(true);
-        return undoAfter(fault, machine::lostCalls, () -> machine.losesCalls(false));
+    private boolean dropCalls(Host target, Fault fault) {
+        target.dropClientCalls(true);
+        return undoAfter(fault, target::droppedCalls, () -> target.dropClientCalls(false));
     }
 
-    private boolean slowDisk(Machine machine, Fault fault) {
-        var undo = machine.disk().slowBy(fault.argument() * 1_000_000L);
-        return undoAfter(fault, machine.disk()::slowSyncs, undo);
+    private boolean slowDisk(Host target, Fault fault) {
+        var undo = target.disk().slowBy(fault.argument() * 1_000_000L);
+        return undoAfter(fault, target.disk()::slowSyncs, undo);
     }
 
     /** Counts when the member has stopped itself because of it. */
-    private boolean failDisk(Machine machine, Fault fault) {
-        var undo = machine.disk().fail(fault.argument());
-        return undoAfter(fault, machine::endsByDiskErrors, undo);
+    private boolean failDisk(Host target, Fault fault) {
+        var undo = target.disk().fail(fault.argument());
+        return undoAfter(fault, target::diskErrorExits, undo);
     }
 
     /** Counts if a write did not find the space it needed. */
-    private boolean fillDisk(Machine machine, Fault fault) {
-        var undo = machine.disk().fill(fault.argument());
-        return undoAfter(fault, machine.disk()::refusedForSpace, undo);
+    private boolean fillDisk(Host target, Fault fault) {
+        var undo = target.disk().fill(fault.argument());
+        return undoAfter(fault, target.disk()::noSpaceErrors, undo);
     }
 
     /** Counts when the member has refused to start. */
-    private void flipBit(Machine machine, Fault fault) {
+    private void flipBit(Host target, Fault fault) {
         int drawn = fault.argument();
-        var how = drawn % 2 == 0 ? End.POWER_LOST : End.KILLED;
-        repairs.flip(machine, how, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
+        var cause = drawn % 2 == 0 ? ExitCause.POWER_LOST : ExitCause.KILLED;
+        corruptions.flip(target, cause, drawn / 2 % 2 == 0, drawn / 4 % 2 == 0, () -> count(fault));
     }
 
-    private static boolean jump(Machine machine, int seconds) {
-        machine.jumpEpoch(seconds * 1000L);
-        return machine.isRunning() && seconds != 0;
+    private static boolean jumpClock(Host target, int seconds) {
+        target.jumpWallClock(seconds * 1000L);
+        return target.isRunning() && seconds != 0;
     }
 
-    private static boolean drift(Machine machine, int of1000) {
-        machine.clockRate(1 + of1000 / 1000.0);
-        return machine.end(End.KILLED);
+    private static boolean driftClock(Host target, int perMille) {
+        target.setClockRate(1 + perMille / 1000.0);
+        return target.stop(ExitCause.KILLED);
     }
 
-    private boolean cut(Fault fault, Machine machine) {
-        var all = machines.stream().map(Machine::memberId).toList();
-        var serving = machines.stream()
-                .filter(Machine::isInService)
-                .map(Machine::memberId)
-                .toList();
-        var links = Partitions.of(fault, machine.memberId(), all, serving);
-        links.forEach(network::cut);
-        LongSupplier lost = () -> links.stream().mapToLong(network::cutOff).sum();
-        return undoAfter(fault, lost, () -> links.forEach(network::mend));
+    private boolean partition(Fault fault, Host target) {
+        var all = hosts.stream().map(Host::memberId).toList();
+        var serving =
+                hosts.stream().filter(Host::isInService).map(Host::memberId).toList();
+        var links = Partitions.of(fault, target.memberId(), all, serving);
+        links.forEach(network::disconnect);
+        LongSupplier lost =
+                () -> links.stream().mapToLong(network::droppedByPartition).sum();
+        return undoAfter(fault, lost, () -> links.forEach(network::reconnect));
     }
 
-    private boolean weather(Fault fault, Machine hit, NetworkFaults weather) {
-        var front = network.comesUp(weather, AffectedLinks.of(fault).links(hit, machines));
-        return undoAfter(fault, front::hits, () -> network.passes(front));
+    private boolean degradeNetwork(Fault fault, Host affected, NetworkFaults degradeNetwork) {
+        var window = network.addFaults(degradeNetwork, AffectedLinks.of(fault).links(affected, hosts));
+        return undoAfter(fault, window::hits, () -> network.removeFaults(window));
     }
 
     /** Counts when that machine leads. */
-    private boolean moveLeader(Machine to, Fault fault) {
+    private boolean moveLeader(Host to, Fault fault) {
         var leader = leader();
         var api = leader == null ? null : leader.api();
         var serving = leader == null ? null : leader.process();
         if (api == null || serving == null || leader == to) return false;
-        serving.soon(
+        serving.submit(
                 "api",
                 () -> api.transferLeadership(to.memberId(), outcome -> {
                     if (outcome instanceof Outcome.Success) count(fault);

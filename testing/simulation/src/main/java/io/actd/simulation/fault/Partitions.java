@@ -14,43 +14,43 @@ final class Partitions {
     /**
      * The links that a fault cuts.
      *
-     * @param hit the machine that it hits
-     * @param machines all machines, in the order in which they are neighbours
+     * @param target the machine that it hits
+     * @param hosts all machines, in the order in which they are neighbours
      * @param serving the machines that run a member
      */
-    static List<Link> of(Fault fault, long hit, List<Long> machines, List<Long> serving) {
-        var side = side(fault.argument(), hit, machines);
+    static List<Link> of(Fault fault, long target, List<Long> hosts, List<Long> serving) {
+        var side = side(fault.argument(), target, hosts);
         return switch (fault.kind()) {
-            case ISOLATE -> links(machines, (from, to) -> from == hit || to == hit);
-            case ISOLATE_INBOUND -> links(machines, (from, to) -> to == hit);
-            case ISOLATE_OUTBOUND -> links(machines, (from, to) -> from == hit);
-            case CUT_PAIR -> {
-                long next = machines.get((machines.indexOf(hit) + 1) % machines.size());
+            case ISOLATE -> links(hosts, (from, to) -> from == target || to == target);
+            case ISOLATE_INBOUND -> links(hosts, (from, to) -> to == target);
+            case ISOLATE_OUTBOUND -> links(hosts, (from, to) -> from == target);
+            case DISCONNECT_PAIR -> {
+                long next = hosts.get((hosts.indexOf(target) + 1) % hosts.size());
                 yield links(
-                        List.of(hit, next),
-                        (from, to) -> fault.argument() == 0 || from == (fault.argument() == 1 ? hit : next));
+                        List.of(target, next),
+                        (from, to) -> fault.argument() == 0 || from == (fault.argument() == 1 ? target : next));
             }
-            case SPLIT -> links(machines, (from, to) -> side.contains(from) != side.contains(to));
-            case SPLIT_ONE_WAY -> links(machines, (from, to) -> side.contains(from) && !side.contains(to));
+            case SPLIT -> links(hosts, (from, to) -> side.contains(from) != side.contains(to));
+            case SPLIT_ONE_WAY -> links(hosts, (from, to) -> side.contains(from) && !side.contains(to));
             case RING -> ring(fault.argument() % 2 == 0, serving);
             default -> throw new IllegalArgumentException(fault.toString());
         };
     }
 
-    private static List<Link> links(List<Long> machines, BiPredicate<Long, Long> isCut) {
+    private static List<Link> links(List<Long> hosts, BiPredicate<Long, Long> isDisconnected) {
         var links = new ArrayList<Link>();
-        for (long from : machines) {
-            for (long to : machines) if (from != to && isCut.test(from, to)) links.add(new Link(from, to));
+        for (long from : hosts) {
+            for (long to : hosts) if (from != to && isDisconnected.test(from, to)) links.add(new Link(from, to));
         }
         return links;
     }
 
     /** The machine, together with those machines behind it whose bits are set. */
-    private static Set<Long> side(int bits, long hit, List<Long> machines) {
-        var side = new TreeSet<>(Set.of(hit));
-        int first = machines.indexOf(hit) + 1;
-        for (int i = 0; i < machines.size() - 1; i++)
-            if ((bits >> i & 1) == 1) side.add(machines.get((first + i) % machines.size()));
+    private static Set<Long> side(int bits, long target, List<Long> hosts) {
+        var side = new TreeSet<>(Set.of(target));
+        int first = hosts.indexOf(target) + 1;
+        for (int i = 0; i < hosts.size() - 1; i++)
+            if ((bits >> i & 1) == 1) side.add(hosts.get((first + i) % hosts.size()));
         return side;
     }
 

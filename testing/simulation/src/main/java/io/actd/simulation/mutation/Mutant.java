@@ -13,20 +13,20 @@ import java.util.Map;
  * One bug as a patch in the unified format, with a short description before the patch.
  *
  * @param name of the file, without {@code .patch}
- * @param scenario a number of the fault list, or a section of the Raft paper
- * @param what describes the bug in one sentence
+ * @param reference a number of the fault list, or a section of the Raft paper
+ * @param description describes the bug in one sentence
  * @param environment the kind of simulation that must find it
  * @param members number of members in the simulated clusters
- * @param played name of the scenario that is simulated, empty for a mix of everything
+ * @param scenario name of the scenario that is simulated, empty for a mix of everything
  * @param hunks the changes of the patch
  */
 record Mutant(
         String name,
-        String scenario,
-        String what,
+        String reference,
+        String description,
         Environment environment,
         int members,
-        String played,
+        String scenario,
         List<Hunk> hunks) {
     static final String SUFFIX = ".patch";
 
@@ -39,7 +39,7 @@ record Mutant(
         /** Whole members with their disks, their network and their clients. */
         CLUSTER,
         /** Only the rules of Raft, in the simulation of their own tests, which reaches many more and rarer orders of events. */
-        RULES
+        RAFT_CORE
     }
 
     /** Lines of one file that are replaced by others. They may be anywhere in the file, but must occur exactly once. */
@@ -67,19 +67,19 @@ record Mutant(
     }
 
     static Mutant parse(String name, List<String> lines) {
-        Map<String, String> head = new LinkedHashMap<>();
+        Map<String, String> header = new LinkedHashMap<>();
         int at = 0;
         while (at < lines.size() && !lines.get(at).startsWith("--- ")) {
             var word = lines.get(at++).split(": ", 2);
-            if (word.length == 2) head.put(word[0], word[1].strip());
+            if (word.length == 2) header.put(word[0], word[1].strip());
         }
         return new Mutant(
                 name,
-                head.getOrDefault("Scenario", ""),
-                head.getOrDefault("What", ""),
-                Environment.valueOf(head.getOrDefault("Environment", "CLUSTER")),
-                Integer.parseInt(head.getOrDefault("Members", "3")),
-                head.getOrDefault("Played", ""),
+                header.getOrDefault("Scenario", ""),
+                header.getOrDefault("What", ""),
+                Environment.valueOf(header.getOrDefault("Environment", "CLUSTER")),
+                Integer.parseInt(header.getOrDefault("Members", "3")),
+                header.getOrDefault("Played", ""),
                 hunks(lines.subList(at, lines.size())));
     }
 
@@ -89,8 +89,8 @@ record Mutant(
         var before = new StringBuilder();
         var after = new StringBuilder();
         for (var line : lines) {
-            boolean head = line.startsWith("--- ") || line.startsWith("+++ ") || line.startsWith("@@");
-            if (head) {
+            boolean header = line.startsWith("--- ") || line.startsWith("+++ ") || line.startsWith("@@");
+            if (header) {
                 if (!before.isEmpty()) hunks.add(new Hunk(file, before.toString(), after.toString()));
                 before.setLength(0);
                 after.setLength(0);

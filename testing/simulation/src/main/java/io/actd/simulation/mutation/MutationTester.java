@@ -24,43 +24,43 @@ final class MutationTester {
      * The result for a mutant.
      *
      * @param seeds number of seeds until it was found; 0 if it was not
-     * @param by the broken promise; empty if it was not found
+     * @param invariant the broken promise; empty if it was not found
      */
-    record Finding(Mutant mutant, long seeds, String by) {
+    record Result(Mutant mutant, long seeds, String invariant) {
         boolean caught() {
-            return !by.isEmpty();
+            return !invariant.isEmpty();
         }
 
         String row() {
             return "| %s | %s | %s | %s | %s |"
                     .formatted(
                             mutant.name(),
-                            mutant.scenario(),
-                            mutant.what(),
-                            caught() ? by : "**nothing**",
+                            mutant.reference(),
+                            mutant.description(),
+                            caught() ? invariant : "**nothing**",
                             caught() ? Long.toString(seeds) : "–");
         }
     }
 
     static final Path MUTANTS = Path.of("testing", "simulation", "mutants");
 
-    private static final String HEAD = """
+    private static final String TABLE_HEADER = """
             | bug | source | what goes wrong | caught by | seeds needed |
             |---|---|---|---|--:|""";
 
     private final Path root;
     private final Path scratch;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * @param root of the project
      * @param scratch directory for changed sources and classes
-     * @param patience longest time for each mutant
+     * @param timeout longest time for each mutant
      */
-    MutationTester(Path root, Path scratch, Duration patience) {
+    MutationTester(Path root, Path scratch, Duration timeout) {
         this.root = root;
         this.scratch = scratch;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     public static void main(String[] args) {
@@ -93,22 +93,22 @@ final class MutationTester {
         @Override
         public Integer call() {
             var root = Path.of("").toAbsolutePath();
-            var museum = new MutationTester(
+            var tester = new MutationTester(
                     root, root.resolve("testing/simulation/target/mutants"), Duration.ofSeconds(timeoutSeconds));
-            System.out.println(HEAD);
+            System.out.println(TABLE_HEADER);
             boolean allCaught = true;
             for (var mutant : Mutant.all(root.resolve(MUTANTS))) {
                 if (!names.isEmpty() && names.stream().noneMatch(mutant.name()::startsWith)) continue;
-                var finding = museum.show(mutant, seeds);
-                System.out.println(finding.row());
-                allCaught &= finding.caught();
+                var result = tester.test(mutant, seeds);
+                System.out.println(result.row());
+                allCaught &= result.caught();
             }
             return allCaught ? 0 : 1;
         }
     }
 
     /** Compiles the mutant, and simulates up to {@code seeds} seeds. */
-    Finding show(Mutant mutant, long seeds) {
+    Result test(Mutant mutant, long seeds) {
         try {
             return simulate(mutant, compile(mutant), seeds);
         } catch (IOException e) {
@@ -135,33 +135,34 @@ final class MutationTester {
             Files.writeString(source, file.getValue());
             arguments.add(source.toString());
         }
-        var complaints = new ByteArrayOutputStream();
+        var diagnostics = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler()
-                .run(null, complaints, complaints, arguments.toArray(String[]::new));
+                .run(null, diagnostics, diagnostics, arguments.toArray(String[]::new));
         if (status != 0)
             throw new IllegalStateException(
-                    mutant.name() + " does not compile: " + complaints.toString(StandardCharsets.UTF_8));
+                    mutant.name() + " does not compile: " + diagnostics.toString(StandardCharsets.UTF_8));
         return classes;
     }
 
-    private Finding simulate(Mutant mutant, Path classes, long seeds) throws IOException, InterruptedException {
-        var program =
+    private Result simulate(Mutant mutant, Path classes, long seeds) throws IOException, InterruptedException {
+        var mainAndArguments =
                 switch (mutant.environment()) {
                     case CLUSTER -> MutantRun.class.getName();
-                    case RULES -> "io.actd.raft.SimulationRunner";
+                    case RAFT_CORE -> "io.actd.raft.SimulationRunner";
                 };
-        var where = List.of(
+        var classPath = List.of(
                 classes.toString(), root.resolve("raft/target/test-classes").toString(), classPath());
-        var arguments = new ArrayList<>(List.of(program, Integer.toString(mutant.members()), Long.toString(seeds)));
-        if (!mutant.played().isEmpty()) arguments.add(mutant.played());
-        var caught = run(mutant, where, arguments);
-        if (caught.isEmpty()) return new Finding(mutant, 0, "");
+        var arguments =
+                new ArrayList<>(List.of(mainAndArguments, Integer.toString(mutant.members()), Long.toString(seeds)));
+        if (!mutant.scenario().isEmpty()) arguments.add(mutant.scenario());
+        var caught = run(mutant, classPath, arguments);
+        if (caught.isEmpty()) return new Result(mutant, 0, "");
         var words = caught.split(" ", 2);
-        return new Finding(mutant, Long.parseLong(words[0]), promise(words[1]));
+        return new Result(mutant, Long.parseLong(words[0]), invariantName(words[1]));
     }
 
     /** Runs the program, and returns its text behind {@link MutantRun#CAUGHT}; empty if there is none in time. */
-    private String run(Mutant mutant, List<String> where, List<String> program)
+    private String run(Mutant mutant, List<String> classPath, List<String> mainAndArguments)
             throws IOException, InterruptedException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var output = scratch.resolve(mutant.name() + ".txt");
@@ -174,13 +175,13 @@ final class MutationTester {
                 "--sun-misc-unsafe-memory-access=allow",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                String.join(File.pathSeparator, where)));
-        command.addAll(program);
+                String.join(File.pathSeparator, classPath)));
+        command.addAll(mainAndArguments);
         var process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly().waitFor();
             return "";
         }
@@ -192,7 +193,7 @@ final class MutationTester {
     }
 
     /** The name of the promise in the text of a violation. */
-    private static String promise(String violation) {
+    private static String invariantName(String violation) {
         int invariant = violation.indexOf("invariant ");
         if (invariant >= 0) return violation.substring(invariant).split(" ", 3)[1];
         var words = violation.split(" ", 2);

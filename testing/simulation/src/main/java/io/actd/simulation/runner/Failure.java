@@ -6,9 +6,9 @@ import io.actd.simulation.Plan;
  * A simulation that failed.
  *
  * @param plan of the simulation
- * @param what the broken promises, or the reason why they could not be checked
+ * @param violation the broken promises, or the reason why they could not be checked
  */
-public record Failure(Plan plan, String what) {
+public record Failure(Plan plan, String violation) {
     /** The text for a simulation that ended with an exception. */
     static String crash(Throwable thrown) {
         return "CRASH of the simulation: " + thrown;
@@ -16,6 +16,6 @@ public record Failure(Plan plan, String what) {
 
     @Override
     public String toString() {
-        return plan.command() + ": " + what;
+        return plan.command() + ": " + violation;
     }
 }

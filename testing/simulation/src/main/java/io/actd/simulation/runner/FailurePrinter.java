@@ -5,32 +5,32 @@ import java.util.function.Consumer;
 
 /** Prints the failures of a campaign, and for the first one the command of a smaller simulation that also fails. Thread-safe. */
 public final class FailurePrinter implements Consumer<Failure> {
-    private static final int MOST_RUNS = 200;
-    private static final int DRAWS = 2;
+    private static final int MAX_RUNS = 200;
+    private static final int SEEDS_PER_SUBSET = 2;
 
     private final Consumer<String> lines;
-    private final int mostRuns;
-    private final AtomicBoolean any = new AtomicBoolean();
+    private final int maxRuns;
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     public FailurePrinter(Consumer<String> lines) {
-        this(lines, MOST_RUNS);
+        this(lines, MAX_RUNS);
     }
 
-    /** @param mostRuns the most simulations for finding the smaller one */
-    FailurePrinter(Consumer<String> lines, int mostRuns) {
+    /** @param maxRuns the most simulations for finding the smaller one */
+    FailurePrinter(Consumer<String> lines, int maxRuns) {
         this.lines = lines;
-        this.mostRuns = mostRuns;
+        this.maxRuns = maxRuns;
     }
 
     @Override
     public void accept(Failure failure) {
         lines.accept(failure.toString());
-        if (any.getAndSet(true)) return;
-        var shrunk = Shrinker.shrink(failure.plan(), DRAWS, mostRuns, cut -> {});
+        if (hasFailed.getAndSet(true)) return;
+        var shrunk = Shrinker.shrink(failure.plan(), SEEDS_PER_SUBSET, maxRuns, subset -> {});
         lines.accept(shrunk.map(FailurePrinter::text).orElse("did not fail again, so it was not made smaller"));
     }
 
-    private static String text(Shrinker.Shrunk shrunk) {
-        return "made smaller by " + shrunk.runs() + " runs: " + shrunk.command() + ": " + shrunk.what();
+    private static String text(Shrinker.Result shrunk) {
+        return "made smaller by " + shrunk.runs() + " runs: " + shrunk.command() + ": " + shrunk.violation();
     }
 }

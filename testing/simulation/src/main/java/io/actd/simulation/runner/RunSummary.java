@@ -12,40 +12,40 @@ import java.util.TreeMap;
 /** The summed results of many simulations. Thread-safe. */
 public final class RunSummary {
     private final Map<Fault.Kind, Long> faults = new EnumMap<>(Fault.Kind.class);
-    private final Map<String, Long> deaths = new TreeMap<>();
-    private final Map<CoverageEvent, Long> moments = new EnumMap<>(CoverageEvent.class);
-    private final List<Long> quiets = new ArrayList<>();
-    private final List<Long> majorities = new ArrayList<>();
+    private final Map<String, Long> crashes = new TreeMap<>();
+    private final Map<CoverageEvent, Long> coverage = new EnumMap<>(CoverageEvent.class);
+    private final List<Long> convergenceNanos = new ArrayList<>();
+    private final List<Long> majorityRecoveryNanos = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private long seeds;
-    private long repeated;
+    private long recordReplay;
     private long virtualNanos;
     private long steps;
     private long operations;
     private long powerLosses;
-    private long withLosses;
-    private long lossesFoundOut;
+    private long runsWithLostData;
+    private long runsWithDetectedLoss;
 
     synchronized void add(Report report) {
         seeds++;
         virtualNanos += report.virtualNanos();
-        if (report.ok()) quiets.add(report.quietNanos());
-        if (report.majorityNanos() > 0) majorities.add(report.majorityNanos());
+        if (report.ok()) convergenceNanos.add(report.convergenceNanos());
+        if (report.majorityRecoveryNanos() > 0) majorityRecoveryNanos.add(report.majorityRecoveryNanos());
         steps += report.steps();
         operations += report.operations();
         powerLosses += report.powerLosses();
-        if (report.hasLosses()) withLosses++;
-        if (report.hasLosses() && !report.ok()) lossesFoundOut++;
+        if (report.hasLostData()) runsWithLostData++;
+        if (report.hasLostData() && !report.ok()) runsWithDetectedLoss++;
         report.faults().forEach((kind, times) -> faults.merge(kind, (long) times, Long::sum));
-        report.moments().forEach((moment, times) -> moments.merge(moment, times, Long::sum));
-        report.deaths().forEach((failpoint, times) -> deaths.merge(failpoint, (long) times, Long::sum));
+        report.coverage().forEach((event, times) -> coverage.merge(event, times, Long::sum));
+        report.crashes().forEach((failpoint, times) -> crashes.merge(failpoint, (long) times, Long::sum));
     }
 
-    synchronized void repeated() {
-        repeated++;
+    synchronized void recordReplay() {
+        recordReplay++;
     }
 
-    synchronized void failed(Failure failure) {
+    synchronized void recordFailure(Failure failure) {
         failures.add(failure);
     }
 
@@ -55,8 +55,8 @@ public final class RunSummary {
     }
 
     /** The number of simulations whose second run gave the same trace. */
-    public synchronized long repeatedAlike() {
-        return repeated;
+    public synchronized long identicalReplays() {
+        return recordReplay;
     }
 
     /** The virtual time of all simulations, without second runs. */
@@ -74,13 +74,13 @@ public final class RunSummary {
     }
 
     /** The number of simulations in which a power loss, of one machine or of all, lost data. */
-    public synchronized long withLosses() {
-        return withLosses;
+    public synchronized long runsWithLostData() {
+        return runsWithLostData;
     }
 
     /** The number of simulations in which a power loss lost data and a promise was broken. */
-    public synchronized long lossesFoundOut() {
-        return lossesFoundOut;
+    public synchronized long runsWithDetectedLoss() {
+        return runsWithDetectedLoss;
     }
 
     /** How often these kinds of faults took effect. */
@@ -96,13 +96,13 @@ public final class RunSummary {
     }
 
     /** How often a process died at each failpoint, without failpoints at which none did. */
-    public synchronized Map<String, Long> deaths() {
-        return new TreeMap<>(deaths);
+    public synchronized Map<String, Long> crashes() {
+        return new TreeMap<>(crashes);
     }
 
     /** How often this kind of event occurred. */
-    public synchronized long times(CoverageEvent moment) {
-        return moments.getOrDefault(moment, 0L);
+    public synchronized long times(CoverageEvent event) {
+        return coverage.getOrDefault(event, 0L);
     }
 
     /** How often any fault took effect. */
@@ -115,21 +115,24 @@ public final class RunSummary {
     }
 
     /** One line with the virtual time until all members had recovered. */
-    public synchronized String settling() {
+    public synchronized String recoveryTimes() {
         return "all was quiet after %s; of %d majorities that were left alone, after calls had failed, all calls were answered after %s"
-                .formatted(spread(quiets), majorities.size(), spread(majorities));
+                .formatted(
+                        percentiles(convergenceNanos),
+                        majorityRecoveryNanos.size(),
+                        percentiles(majorityRecoveryNanos));
     }
 
-    private static String spread(List<Long> nanos) {
+    private static String percentiles(List<Long> nanos) {
         if (nanos.isEmpty()) return "-";
         var sorted = nanos.stream().sorted().toList();
         return "%.1f s (median), %.1f s (99 of 100), %.1f s (longest)"
-                .formatted(part(sorted, 0.5), part(sorted, 0.99), part(sorted, 1));
+                .formatted(percentile(sorted, 0.5), percentile(sorted, 0.99), percentile(sorted, 1));
     }
 
-    /** A percentile of sorted values, in seconds; {@code part} is 0.99 for the 99th. */
-    private static double part(List<Long> sorted, double part) {
-        return sorted.get((int) Math.ceil(part * sorted.size()) - 1) / 1e9;
+    /** A percentile of sorted values, in seconds; {@code percentile} is 0.99 for the 99th. */
+    private static double percentile(List<Long> sorted, double percentile) {
+        return sorted.get((int) Math.ceil(percentile * sorted.size()) - 1) / 1e9;
     }
 
     /** One line with all sums, and the speed if the runs took {@code realSeconds}. */
@@ -137,7 +140,7 @@ public final class RunSummary {
         return "%d seeds (%d of them twice), %d operations, %d faults, %d power losses, %d steps, %.2f virtual days in %.1f s: %.0f x real time; %s"
                 .formatted(
                         seeds,
-                        repeated,
+                        recordReplay,
                         operations,
                         allFaults(),
                         powerLosses,

@@ -20,75 +20,75 @@ public final class Shrinker {
     /**
      * The smallest simulation that still fails.
      *
-     * @param cut the remaining part of the plan
-     * @param what the promise that it breaks
+     * @param subset the remaining part of the plan
+     * @param violation the promise that it breaks
      * @param runs number of simulations that were needed to find it
      */
-    public record Shrunk(Plan plan, PlanSubset cut, String what, int runs) {
+    public record Result(Plan plan, PlanSubset subset, String violation, int runs) {
         /** The command that runs it. */
         public String command() {
-            return plan.command() + " " + cut.arguments();
+            return plan.command() + " " + subset.arguments();
         }
     }
 
-    private static final int MOST_RUNS = 2_000;
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final int MAX_RUNS = 2_000;
+    private static final Duration MIN_TIME_STEP = Duration.ofSeconds(1);
 
     private final Plan plan;
-    private final int draws;
-    private final int mostRuns;
+    private final int seedsPerSubset;
+    private final int maxRuns;
     private final Consumer<PlanSubset> progress;
     private String rule = "";
-    private String what = "";
+    private String violation = "";
     private PlanSubset best;
     private int runs;
 
-    private Shrinker(Plan plan, int draws, int mostRuns, Consumer<PlanSubset> progress) {
+    private Shrinker(Plan plan, int seedsPerSubset, int maxRuns, Consumer<PlanSubset> progress) {
         this.plan = plan;
-        this.draws = draws;
-        this.mostRuns = mostRuns;
+        this.seedsPerSubset = seedsPerSubset;
+        this.maxRuns = maxRuns;
         this.progress = progress;
-        this.best = PlanSubset.none(plan);
+        this.best = PlanSubset.whole(plan);
     }
 
     /**
      * Shrinks a plan; empty if it does not fail.
      *
-     * @param draws number of seeds with which each cut is tried
+     * @param seedsPerSubset number of seeds with which each cut is tried
      * @param progress gets each smaller cut that still fails
      */
-    public static Optional<Shrunk> shrink(Plan plan, int draws, Consumer<PlanSubset> progress) {
-        return shrink(plan, draws, MOST_RUNS, progress);
+    public static Optional<Result> shrink(Plan plan, int seedsPerSubset, Consumer<PlanSubset> progress) {
+        return shrink(plan, seedsPerSubset, MAX_RUNS, progress);
     }
 
-    /** Shrinks a plan, but stops after {@code mostRuns} simulations. */
-    static Optional<Shrunk> shrink(Plan plan, int draws, int mostRuns, Consumer<PlanSubset> progress) {
-        return new Shrinker(plan, draws, mostRuns, progress).run();
+    /** Shrinks a plan, but stops after {@code maxRuns} simulations. */
+    static Optional<Result> shrink(Plan plan, int seedsPerSubset, int maxRuns, Consumer<PlanSubset> progress) {
+        return new Shrinker(plan, seedsPerSubset, maxRuns, progress).run();
     }
 
-    private Optional<Shrunk> run() {
+    private Optional<Result> run() {
         var whole = violations(best);
         if (whole.isEmpty()) return Optional.empty();
-        what = whole.getFirst();
-        rule = ruleOf(what);
-        cutFaults();
-        cutClients();
-        cutTime();
-        cutFaults();
-        return Optional.of(new Shrunk(plan, best, what, runs));
+        violation = whole.getFirst();
+        rule = ruleOf(violation);
+        shrinkFaults();
+        shrinkClients();
+        shrinkDuration();
+        shrinkFaults();
+        return Optional.of(new Result(plan, best, violation, runs));
     }
 
-    private void cutFaults() {
+    private void shrinkFaults() {
         int parts = 2;
         while (!best.faults().isEmpty()) {
             int size = best.faults().size();
-            if (withoutSomeOf(Math.min(parts, size))) parts = Math.max(2, parts - 1);
+            if (failsWithoutOnePart(Math.min(parts, size))) parts = Math.max(2, parts - 1);
             else if (parts >= size) return;
             else parts = Math.min(size, parts * 2);
         }
     }
 
-    private boolean withoutSomeOf(int parts) {
+    private boolean failsWithoutOnePart(int parts) {
         var faults = best.faults();
         for (int part = 0; part < parts; part++) {
             int from = faults.size() * part / parts;
@@ -100,26 +100,26 @@ public final class Shrinker {
         return false;
     }
 
-    private void cutClients() {
+    private void shrinkClients() {
         while (best.clients() > 0 && stillFails(best.withClients(best.clients() - 1))) {}
     }
 
-    private void cutTime() {
+    private void shrinkDuration() {
         var step = best.load().dividedBy(2);
-        while (step.compareTo(SHORTEST) >= 0) {
+        while (step.compareTo(MIN_TIME_STEP) >= 0) {
             var shorter = best.load().minus(step);
             if (shorter.isNegative() || shorter.isZero() || !stillFails(best.withLoad(shorter)))
                 step = step.dividedBy(2);
         }
     }
 
-    private boolean stillFails(PlanSubset cut) {
-        for (int draw = 0; draw < draws && runs < mostRuns; draw++) {
-            var tried = cut.withDraw(draw == 0 ? cut.draw() : plan.seed() + draw);
+    private boolean stillFails(PlanSubset subset) {
+        for (int attempt = 0; attempt < seedsPerSubset && runs < maxRuns; attempt++) {
+            var tried = subset.withRunSeed(attempt == 0 ? subset.runSeed() : plan.seed() + attempt);
             for (var violation : violations(tried)) {
                 if (!ruleOf(violation).equals(rule)) continue;
                 best = tried;
-                what = violation;
+                this.violation = violation;
                 progress.accept(best);
                 return true;
             }
@@ -127,10 +127,10 @@ public final class Shrinker {
         return false;
     }
 
-    private List<String> violations(PlanSubset cut) {
+    private List<String> violations(PlanSubset subset) {
         runs++;
         try {
-            return Simulation.run(plan.cut(cut)).violations();
+            return Simulation.run(plan.subset(subset)).violations();
         } catch (RuntimeException | Error e) { // a crash is a failure, as in a campaign
             return List.of(Failure.crash(e));
         }

@@ -16,7 +16,7 @@ public final class SimulationRunner {
     private final Iterator<Plan> plans;
     private final boolean twice;
     private final Consumer<Failure> onFailure;
-    private final RunSummary tally = new RunSummary();
+    private final RunSummary summary = new RunSummary();
 
     private SimulationRunner(Iterator<Plan> plans, boolean twice, Consumer<Failure> onFailure) {
         this.plans = plans;
@@ -32,14 +32,14 @@ public final class SimulationRunner {
      * @param onFailure called at once for each failure, on any of the threads
      */
     public static RunSummary run(Iterator<Plan> plans, int threads, boolean twice, Consumer<Failure> onFailure) {
-        var campaign = new SimulationRunner(plans, twice, onFailure);
+        var runner = new SimulationRunner(plans, twice, onFailure);
         try (var pool = Executors.newFixedThreadPool(threads)) {
             var workers = IntStream.range(0, threads)
-                    .mapToObj(i -> CompletableFuture.runAsync(campaign::work, pool))
+                    .mapToObj(i -> CompletableFuture.runAsync(runner::work, pool))
                     .toArray(CompletableFuture<?>[]::new);
             CompletableFuture.allOf(workers).join();
         }
-        return campaign.tally;
+        return runner.summary;
     }
 
     private synchronized @Nullable Plan next() {
@@ -49,29 +49,29 @@ public final class SimulationRunner {
     private void work() {
         for (var plan = next(); plan != null; plan = next()) {
             var report = attempt(plan, Simulation::run);
-            if (report != null) tally.add(report);
+            if (report != null) summary.add(report);
             if (report == null || !twice || !report.ok()) continue;
-            var again = attempt(plan, Simulation::again);
-            if (again == null) continue;
-            if (again.hash() == report.hash()) tally.repeated();
-            else failed(plan, "NOT_DETERMINISTIC: the second run came to another trace");
+            var replay = attempt(plan, Simulation::replay);
+            if (replay == null) continue;
+            if (replay.hash() == report.hash()) summary.recordReplay();
+            else reportFailure(plan, "NOT_DETERMINISTIC: the second run came to another trace");
         }
     }
 
     private @Nullable Report attempt(Plan plan, Function<Plan, Report> simulation) {
         try {
             var report = simulation.apply(plan);
-            if (!report.ok()) failed(plan, String.join("; ", report.violations()));
+            if (!report.ok()) reportFailure(plan, String.join("; ", report.violations()));
             return report;
         } catch (RuntimeException | Error e) { // a crash is a failure, too
-            failed(plan, Failure.crash(e));
+            reportFailure(plan, Failure.crash(e));
             return null;
         }
     }
 
-    private void failed(Plan plan, String what) {
-        var failure = new Failure(plan, what);
-        tally.failed(failure);
+    private void reportFailure(Plan plan, String violation) {
+        var failure = new Failure(plan, violation);
+        summary.recordFailure(failure);
         onFailure.accept(failure);
     }
 }

@@ -2,9 +2,9 @@ package io.actd.simulation.scenario;
 
 import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
 import static io.actd.simulation.scenario.PlanBuilder.LEADER;
-import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
-import static io.actd.simulation.scenario.Scenario.Need.fault;
-import static io.actd.simulation.scenario.Scenario.Need.moment;
+import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.Requirement.event;
+import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
@@ -22,65 +22,67 @@ final class LeaseScenarios {
                         "L1",
                         "a leader that stood still, or waited for its disk, comes back deposed",
                         3,
-                        script -> script.leases(8)
+                        builder -> builder.leases(8)
                                 .rounds(
                                         6_000,
                                         new Step(0, Kind.SLOW_DISK, LEADER, 4_000, 2_000),
                                         new Step(500, Kind.PAUSE, LEADER, 2_500)),
                         fault(Kind.PAUSE),
                         fault(Kind.SLOW_DISK),
-                        moment(CoverageEvent.LEADER_CHANGED),
-                        moment(CoverageEvent.LEASE_EXPIRED)),
+                        event(CoverageEvent.LEADER_CHANGED),
+                        event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L2",
                         "leases over one change of the leader after another",
                         3,
-                        script -> script.leases(8).lasts(80).rounds(2_500, new Step(0, Kind.MOVE_LEADER, SOMEBODY)),
+                        builder -> builder.leases(8)
+                                .durationSeconds(80)
+                                .rounds(2_500, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST)),
                         fault(Kind.MOVE_LEADER),
-                        moment(CoverageEvent.LEASE_RENEWED),
-                        moment(CoverageEvent.LEASE_EXPIRED)),
+                        event(CoverageEvent.LEASE_RENEWED),
+                        event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L3",
                         "leases are renewed after their end, on any member",
                         3,
-                        script -> script.leases(10).rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 200)),
-                        moment(CoverageEvent.LEASE_REVOKED),
-                        moment(CoverageEvent.LEASE_EXPIRED)),
+                        builder -> builder.leases(10).rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 200)),
+                        event(CoverageEvent.LEASE_REVOKED),
+                        event(CoverageEvent.LEASE_EXPIRED)),
                 Scenario.of(
                         "L4",
                         "the life of leases is asked for while the leader changes",
                         3,
-                        script -> script.leases(8).rounds(4_000, new Step(0, Kind.KILL, LEADER)),
-                        moment(CoverageEvent.LEADER_CHANGED),
-                        moment(CoverageEvent.LEASE_RENEWED)),
+                        builder -> builder.leases(8).rounds(4_000, new Step(0, Kind.KILL, LEADER)),
+                        event(CoverageEvent.LEADER_CHANGED),
+                        event(CoverageEvent.LEASE_RENEWED)),
                 Scenario.of(
                         "L5",
                         "leases are renewed right after their grant on members that hear late of it",
                         3,
-                        script -> script.leases(10)
-                                .rounds(3_000, new Step(0, Kind.SLOW_DISK, SOMEBODY, 2_000, 500))
+                        builder -> builder.leases(10)
+                                .rounds(3_000, new Step(0, Kind.SLOW_DISK, RANDOM_HOST, 2_000, 500))
                                 .rounds(4_000, new Step(0, Kind.SLOW_NET, ALL_LINKS, 2_000, 100)),
-                        moment(CoverageEvent.LEASE_RENEWED),
+                        event(CoverageEvent.LEASE_RENEWED),
                         fault(Kind.SLOW_DISK)),
                 Scenario.of(
                         "L8",
                         "revocation, expiry and the end of a leadership race",
                         3,
-                        script -> script.leases(12)
-                                .late(20)
-                                .rounds(600, new Step(0, Kind.MOVE_LEADER, SOMEBODY))
+                        builder -> builder.leases(12)
+                                .schedulingDelay(20)
+                                .rounds(600, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST))
                                 .rounds(8_000, new Step(0, Kind.ISOLATE, LEADER, 2_000)),
-                        moment(CoverageEvent.LEASE_REVOKED),
-                        moment(CoverageEvent.LEASE_EXPIRED),
+                        event(CoverageEvent.LEASE_REVOKED),
+                        event(CoverageEvent.LEASE_EXPIRED),
                         fault(Kind.MOVE_LEADER)),
                 Scenario.of(
                         "L9",
                         "many leases end in the same seconds",
                         3,
-                        script -> script.clients(2, Mix.USUAL, 20)
+                        builder -> builder.clients(2, Mix.MIXED, 20)
                                 .leases(40)
                                 .rounds(10_000, new Step(0, Kind.KILL, LEADER)),
-                        moment(CoverageEvent.LEASE_EXPIRED),
-                        moment(CoverageEvent.LEADER_CHANGED)));
+                        event(CoverageEvent.LEASE_EXPIRED),
+                        event(CoverageEvent.LEADER_CHANGED)));
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.Scenario.Need.fault;
+import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.fault.Fault.Kind;
 import java.util.List;
@@ -11,13 +11,15 @@ final class MajorityScenarios {
 
     static List<Scenario> all() {
         return List.of(
-                stays("deaf-leader", "the leader is heard by all and hears nobody", Kind.ISOLATE_INBOUND),
-                stays("mute-leader", "the leader hears all and is heard by nobody", Kind.ISOLATE_OUTBOUND),
-                stays("lost-link", "the leader and one other do not hear each other", Kind.CUT_PAIR),
-                stays("no-calls", "the leader can not be reached by clients", Kind.NO_CALLS));
+                lastingLeaderFault("deaf-leader", "the leader is heard by all and hears nobody", Kind.ISOLATE_INBOUND),
+                lastingLeaderFault("mute-leader", "the leader hears all and is heard by nobody", Kind.ISOLATE_OUTBOUND),
+                lastingLeaderFault(
+                        "lost-link", "the leader and one other do not hear each other", Kind.DISCONNECT_PAIR),
+                lastingLeaderFault("no-calls", "the leader can not be reached by clients", Kind.DROP_CLIENT_CALLS));
     }
 
-    private static Scenario stays(String name, String what, Kind kind) {
-        return Scenario.of(name, what, 3, script -> script.lasts(10).leaderStays(kind), fault(kind));
+    private static Scenario lastingLeaderFault(String name, String description, Kind kind) {
+        return Scenario.of(
+                name, description, 3, builder -> builder.durationSeconds(10).lastingLeaderFault(kind), fault(kind));
     }
 }

@@ -2,9 +2,9 @@ package io.actd.simulation.scenario;
 
 import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
 import static io.actd.simulation.scenario.PlanBuilder.LEADER;
-import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
-import static io.actd.simulation.scenario.Scenario.Need.fault;
-import static io.actd.simulation.scenario.Scenario.Need.moment;
+import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.Requirement.event;
+import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
@@ -26,49 +26,49 @@ final class MemberScenarios {
                         "M3",
                         "a learner joins while one of three is away",
                         3,
-                        script -> script.spares(1)
+                        builder -> builder.spares(1)
                                 .rounds(
                                         15_000,
-                                        new Step(0, Kind.ISOLATE, SOMEBODY, 8_000),
-                                        new Step(1_000, Kind.MEMBER_JOINS, SOMEBODY, 0, AS_LEARNER),
-                                        new Step(12_000, Kind.MEMBER_LEAVES, SOMEBODY)),
+                                        new Step(0, Kind.ISOLATE, RANDOM_HOST, 8_000),
+                                        new Step(1_000, Kind.MEMBER_JOINS, RANDOM_HOST, 0, AS_LEARNER),
+                                        new Step(12_000, Kind.MEMBER_LEAVES, RANDOM_HOST)),
                         fault(Kind.MEMBER_JOINS),
                         fault(Kind.ISOLATE)),
                 Scenario.of(
                         "M4",
                         "messages for a member that is gone reach the one in its place",
                         3,
-                        script -> script.rounds(
+                        builder -> builder.rounds(
                                 8_000,
                                 new Step(0, Kind.SLOW_NET, ALL_LINKS, 6_000, 800),
-                                new Step(500, Kind.MEMBER_REPLACED, SOMEBODY, 0, AS_VOTER)),
+                                new Step(500, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_VOTER)),
                         fault(Kind.MEMBER_REPLACED),
                         fault(Kind.SLOW_NET)),
                 Scenario.of(
                         "M5",
                         "members are replaced, with restarts and sent stores in between",
                         3,
-                        script -> script.shortLog()
+                        builder -> builder.shortLog()
                                 .rounds(
                                         8_000,
-                                        new Step(0, Kind.MEMBER_REPLACED, SOMEBODY, 0, AS_LEARNER),
-                                        new Step(6_000, Kind.KILL, SOMEBODY))
-                                .rounds(6_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
+                                        new Step(0, Kind.MEMBER_REPLACED, RANDOM_HOST, 0, AS_LEARNER),
+                                        new Step(6_000, Kind.KILL, RANDOM_HOST))
+                                .rounds(6_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST)),
                         fault(Kind.MEMBER_REPLACED),
-                        moment(CoverageEvent.STORE_INSTALLED)),
+                        event(CoverageEvent.SNAPSHOT_INSTALLED)),
                 Scenario.of(
                         "M10",
                         "one grows to three through learners",
                         1,
-                        script -> script.spares(2)
-                                .lasts(40)
+                        builder -> builder.spares(2)
+                                .durationSeconds(40)
                                 .rounds(10_000, new Step(0, Kind.MEMBER_JOINS, 0, 0, AS_LEARNER)),
                         fault(Kind.MEMBER_JOINS)),
                 Scenario.of(
                         "removed-leader",
                         "of a few voters the one that leads is removed, with leases to end",
                         1,
-                        script -> script.spares(1)
+                        builder -> builder.spares(1)
                                 .leases(10)
                                 .rounds(
                                         5_000,
@@ -80,8 +80,8 @@ final class MemberScenarios {
                         "last-voter",
                         "one of two voters is removed, and the other loses power before it has written anything else",
                         1,
-                        script -> script.spares(1)
-                                .clients(1, Mix.USUAL, 2_000)
+                        builder -> builder.spares(1)
+                                .clients(1, Mix.MIXED, 2_000)
                                 .leases(0)
                                 .compactsEvery(NEVER)
                                 .rounds(
@@ -95,36 +95,37 @@ final class MemberScenarios {
                         "lost-disk",
                         "a disk is lost, and the process started again; others end and are cut off meanwhile",
                         3,
-                        script -> script.shortLog()
-                                .lasts(80)
-                                .rounds(9_000, new Step(0, Kind.DISK_LOST, SOMEBODY))
-                                .rounds(5_000, new Step(0, Kind.KILL, SOMEBODY))
-                                .rounds(8_000, new Step(0, Kind.ISOLATE, SOMEBODY, 1_500)),
+                        builder -> builder.shortLog()
+                                .durationSeconds(80)
+                                .rounds(9_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
+                                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                                .rounds(8_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 1_500)),
                         fault(Kind.DISK_LOST)),
                 Scenario.of(
                         "missing-disks",
                         "a majority of the disks is away for a while, and empty ones are in their place",
                         3,
-                        script -> script.shortLog()
-                                .lasts(80)
-                                .rounds(9_000, new Step(0, Kind.DISKS_MISSING, SOMEBODY, 3_000))
-                                .rounds(20_000, new Step(0, Kind.DISK_LOST, SOMEBODY))
-                                .rounds(7_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
+                        builder -> builder.shortLog()
+                                .durationSeconds(80)
+                                .rounds(9_000, new Step(0, Kind.DISKS_MISSING, RANDOM_HOST, 3_000))
+                                .rounds(20_000, new Step(0, Kind.DISK_LOST, RANDOM_HOST))
+                                .rounds(7_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST)),
                         fault(Kind.DISKS_MISSING)),
                 Scenario.of(
                         "disk-copied",
                         "a second process runs with a copy of a member's disk, with one election after the other",
                         3,
-                        script -> script.shortLog()
-                                .lasts(80)
-                                .rounds(9_000, new Step(0, Kind.DISK_COPIED, SOMEBODY, 8_000))
-                                .rounds(5_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        fault(Kind.DISK_COPIED)),
+                        builder -> builder.shortLog()
+                                .durationSeconds(80)
+                                .rounds(9_000, new Step(0, Kind.DISK_CLONED, RANDOM_HOST, 8_000))
+                                .rounds(5_000, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        fault(Kind.DISK_CLONED)),
                 Scenario.of(
                         "disk-put-back",
                         "the disk of a follower is put back to an earlier state",
                         3,
-                        script -> script.lasts(80).rounds(9_000, new Step(0, Kind.DISK_PUT_BACK, SOMEBODY, 3_000)),
-                        fault(Kind.DISK_PUT_BACK)));
+                        builder -> builder.durationSeconds(80)
+                                .rounds(9_000, new Step(0, Kind.DISK_ROLLBACK, RANDOM_HOST, 3_000)),
+                        fault(Kind.DISK_ROLLBACK)));
     }
 }

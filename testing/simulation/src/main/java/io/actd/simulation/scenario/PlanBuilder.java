@@ -24,31 +24,31 @@ final class PlanBuilder {
     static final int LEADER = Fault.LEADER;
 
     /** For a step: the random machine of its round, the same in all steps of the round. */
-    static final int SOMEBODY = -2;
+    static final int RANDOM_HOST = -2;
 
-    /** For a step: the machine after {@link #SOMEBODY}, and the machine after that. */
-    static final int NEXT = -3;
+    /** For a step: the machine after {@link #RANDOM_HOST}, and the machine after that. */
+    static final int NEXT_HOST = -3;
 
-    static final int NEXT_BUT_ONE = -4;
+    static final int SECOND_NEXT_HOST = -4;
 
     private static final long MILLI = 1_000_000;
-    private static final Duration LONG = Duration.ofHours(1);
+    private static final Duration UNTIL_HEALED = Duration.ofHours(1);
 
     /**
      * A part of a round.
      *
      * @param atMillis after the beginning of the round
-     * @param machine from 0, or one of the constants above
-     * @param forMillis duration
+     * @param host from 0, or one of the constants above
+     * @param durationMillis duration
      * @param argument as {@link Fault#argument}
      */
-    record Step(int atMillis, Kind kind, int machine, int forMillis, int argument) {
-        Step(int atMillis, Kind kind, int machine) {
-            this(atMillis, kind, machine, 0, 0);
+    record Step(int atMillis, Kind kind, int host, int durationMillis, int argument) {
+        Step(int atMillis, Kind kind, int host) {
+            this(atMillis, kind, host, 0, 0);
         }
 
-        Step(int atMillis, Kind kind, int machine, int forMillis) {
-            this(atMillis, kind, machine, forMillis, 0);
+        Step(int atMillis, Kind kind, int host, int durationMillis) {
+            this(atMillis, kind, host, durationMillis, 0);
         }
     }
 
@@ -60,14 +60,14 @@ final class PlanBuilder {
     private final List<Fault> minority = new ArrayList<>();
     private int spares;
     private int seconds = 40;
-    private int pairs = 3;
-    private Workload.Mix mix = Workload.Mix.USUAL;
+    private int kvClients = 3;
+    private Workload.Mix mix = Workload.Mix.MIXED;
     private int leases = 2;
     private int watches = 3;
     private int thinkMillis = 30;
     private int pauseMillis = 1_000;
     private int compactEveryMillis = 4_000;
-    private int latenessMillis;
+    private int schedulingDelayMillis;
     private long snapshotCount = 10_000;
     private long catchupEntries = 5_000;
 
@@ -78,21 +78,21 @@ final class PlanBuilder {
         this.random = new SplittableRandom(seed ^ name.hashCode());
     }
 
-    PlanBuilder spares(int many) {
-        spares = many;
+    PlanBuilder spares(int count) {
+        spares = count;
         return this;
     }
 
-    PlanBuilder lasts(int howManySeconds) {
-        seconds = howManySeconds;
+    PlanBuilder durationSeconds(int duration) {
+        seconds = duration;
         return this;
     }
 
     /** Sets the number of clients for pairs, their requests, and the longest time between two requests. */
-    PlanBuilder clients(int many, Workload.Mix what, int howLongMillis) {
-        pairs = many;
-        mix = what;
-        thinkMillis = howLongMillis;
+    PlanBuilder clients(int count, Workload.Mix requestMix, int maxThinkMillis) {
+        kvClients = count;
+        mix = requestMix;
+        thinkMillis = maxThinkMillis;
         return this;
     }
 
@@ -102,13 +102,13 @@ final class PlanBuilder {
         return this;
     }
 
-    PlanBuilder leases(int many) {
-        leases = many;
+    PlanBuilder leases(int count) {
+        leases = count;
         return this;
     }
 
-    PlanBuilder watches(int many) {
-        watches = many;
+    PlanBuilder watches(int count) {
+        watches = count;
         return this;
     }
 
@@ -118,8 +118,8 @@ final class PlanBuilder {
     }
 
     /** Sets the longest delay of threads. It makes reads of history slow, and answers late. */
-    PlanBuilder late(int millis) {
-        latenessMillis = millis;
+    PlanBuilder schedulingDelay(int millis) {
+        schedulingDelayMillis = millis;
         return this;
     }
 
@@ -131,15 +131,15 @@ final class PlanBuilder {
     }
 
     /** A step in which the machine's process dies when it next reaches a failpoint. */
-    static Step dies(int atMillis, int machine, String failpoint, boolean powerLost) {
+    static Step crashAt(int atMillis, int host, String failpoint, boolean powerLost) {
         int number = Nemesis.FAILPOINTS.indexOf(failpoint);
         if (number < 0) throw new IllegalArgumentException(failpoint);
-        return new Step(atMillis, Kind.DIE_AT_FAILPOINT, machine, 0, 2 * number + (powerLost ? 0 : 1));
+        return new Step(atMillis, Kind.CRASH_AT_FAILPOINT, host, 0, 2 * number + (powerLost ? 0 : 1));
     }
 
     /** Repeats these steps. Each round begins after half to one and a half of {@code everyMillis}. */
     PlanBuilder rounds(int everyMillis, Step... steps) {
-        for (long at = between(everyMillis); at < seconds * 1_000L; at += between(everyMillis)) {
+        for (long at = jitter(everyMillis); at < seconds * 1_000L; at += jitter(everyMillis)) {
             int victim = random.nextInt(members);
             for (var step : steps) add(at, victim, step);
         }
@@ -147,26 +147,26 @@ final class PlanBuilder {
     }
 
     /** At the end, the leader gets this fault and keeps it, while the other members must serve clients. */
-    PlanBuilder leaderStays(Kind kind) {
-        minority.add(new Fault(seconds * 1_000L * MILLI, kind, LEADER, LONG.toNanos(), 0));
+    PlanBuilder lastingLeaderFault(Kind kind) {
+        minority.add(new Fault(seconds * 1_000L * MILLI, kind, LEADER, UNTIL_HEALED.toNanos(), 0));
         return this;
     }
 
     private void add(long roundMillis, int victim, Step step) {
-        int machine = step.machine() >= LEADER ? step.machine() : (victim + SOMEBODY - step.machine()) % members;
-        long at = roundMillis + between(step.atMillis());
-        faults.add(new Fault(at * MILLI, step.kind(), machine, between(step.forMillis()) * MILLI, step.argument()));
+        int host = step.host() >= LEADER ? step.host() : (victim + RANDOM_HOST - step.host()) % members;
+        long at = roundMillis + jitter(step.atMillis());
+        faults.add(new Fault(at * MILLI, step.kind(), host, jitter(step.durationMillis()) * MILLI, step.argument()));
     }
 
-    /** A random number from half to one and a half of {@code about}. */
-    private long between(long about) {
-        return about / 2 + random.nextLong(about + 1);
+    /** A random number from half to one and a half of {@code mean}. */
+    private long jitter(long mean) {
+        return mean / 2 + random.nextLong(mean + 1);
     }
 
     Plan plan() {
         faults.sort(Comparator.comparingLong(Fault::atNanos));
         var clients = new Plan.Clients(
-                pairs,
+                kvClients,
                 mix,
                 leases,
                 false,
@@ -181,7 +181,7 @@ final class PlanBuilder {
                 spares,
                 Duration.ofSeconds(seconds),
                 clients,
-                latenessMillis > 0 ? latenessMillis * MILLI : Plan.lateness(random),
+                schedulingDelayMillis > 0 ? schedulingDelayMillis * MILLI : Plan.randomSchedulingDelayNanos(random),
                 snapshotCount,
                 catchupEntries,
                 minority,

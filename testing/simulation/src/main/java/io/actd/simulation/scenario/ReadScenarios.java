@@ -2,9 +2,9 @@ package io.actd.simulation.scenario;
 
 import static io.actd.simulation.scenario.PlanBuilder.ALL_LINKS;
 import static io.actd.simulation.scenario.PlanBuilder.LEADER;
-import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
-import static io.actd.simulation.scenario.Scenario.Need.fault;
-import static io.actd.simulation.scenario.Scenario.Need.moment;
+import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.Requirement.event;
+import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
@@ -22,29 +22,29 @@ final class ReadScenarios {
                         "R1",
                         "a leader that stood still goes on with repeated questions and late answers on their way",
                         3,
-                        script -> script.clients(5, Mix.READS, 15)
+                        builder -> builder.clients(5, Mix.READS, 15)
                                 .rounds(
                                         5_000,
                                         new Step(0, Kind.LOSSY, ALL_LINKS, 4_000, 20),
                                         new Step(500, Kind.PAUSE, LEADER, 2_500)),
                         fault(Kind.PAUSE),
                         fault(Kind.LOSSY),
-                        moment(CoverageEvent.LEADER_CHANGED),
-                        moment(CoverageEvent.READ_ANSWERED)),
+                        event(CoverageEvent.LEADER_CHANGED),
+                        event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "R2",
                         "leadership changes while reads are under way",
                         3,
-                        script -> script.clients(5, Mix.READS, 15)
-                                .rounds(800, new Step(0, Kind.MOVE_LEADER, SOMEBODY))
+                        builder -> builder.clients(5, Mix.READS, 15)
+                                .rounds(800, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST))
                                 .rounds(5_000, new Step(0, Kind.ISOLATE, LEADER, 2_000)),
                         fault(Kind.MOVE_LEADER),
-                        moment(CoverageEvent.READ_ANSWERED)),
+                        event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "R3",
                         "a new leader is asked before it has committed anything",
                         3,
-                        script -> script.clients(5, Mix.READS, 15)
+                        builder -> builder.clients(5, Mix.READS, 15)
                                 .rounds(
                                         5_000,
                                         new Step(0, Kind.SLOW_DISK, 0, 3_000, 300),
@@ -52,20 +52,20 @@ final class ReadScenarios {
                                         new Step(0, Kind.SLOW_DISK, 2, 3_000, 300),
                                         new Step(500, Kind.KILL, LEADER)),
                         fault(Kind.SLOW_DISK),
-                        moment(CoverageEvent.LEADER_CHANGED),
-                        moment(CoverageEvent.READ_ANSWERED)),
+                        event(CoverageEvent.LEADER_CHANGED),
+                        event(CoverageEvent.READ_SERVED)),
                 Scenario.of(
                         "slow-leader",
                         "a leader's disk takes seconds for each sync, those of the others do not",
                         3,
-                        script -> script.leases(4).rounds(8_000, new Step(0, Kind.SLOW_DISK, LEADER, 5_000, 4_000)),
+                        builder -> builder.leases(4).rounds(8_000, new Step(0, Kind.SLOW_DISK, LEADER, 5_000, 4_000)),
                         fault(Kind.SLOW_DISK),
-                        moment(CoverageEvent.LEADER_CHANGED)),
+                        event(CoverageEvent.LEADER_CHANGED)),
                 Scenario.of(
                         "slow-disks",
                         "the disks of all take seconds for each sync, so nobody would lead better",
                         3,
-                        script -> script.leases(4)
+                        builder -> builder.leases(4)
                                 .rounds(
                                         10_000,
                                         new Step(0, Kind.SLOW_DISK, 0, 6_000, 4_000),
@@ -76,11 +76,11 @@ final class ReadScenarios {
                         "R4",
                         "a member starts with a store that is behind its log",
                         3,
-                        script -> script.clients(4, Mix.USUAL, 15)
-                                .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY))
-                                .rounds(3_000, new Step(0, Kind.POWER_LOSS, SOMEBODY)),
+                        builder -> builder.clients(4, Mix.MIXED, 15)
+                                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                                .rounds(3_000, new Step(0, Kind.POWER_LOSS, RANDOM_HOST)),
                         fault(Kind.POWER_LOSS),
-                        moment(CoverageEvent.READ_ANSWERED),
-                        moment(CoverageEvent.SERIALIZABLE_READ_ANSWERED)));
+                        event(CoverageEvent.READ_SERVED),
+                        event(CoverageEvent.SERIALIZABLE_READ_SERVED)));
     }
 }

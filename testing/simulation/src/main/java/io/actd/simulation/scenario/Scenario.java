@@ -13,44 +13,47 @@ import java.util.function.ToLongFunction;
  * A situation that is simulated with many seeds.
  *
  * @param name as in the track record
- * @param what describes the situation
+ * @param description describes the situation
  * @param members number of members at the start
- * @param script sets clients and faults
- * @param needs events that must occur; otherwise the scenario did not reach its situation
+ * @param setup sets clients and faults
+ * @param requirements events that must occur; otherwise the scenario did not reach its situation
  */
-public record Scenario(String name, String what, int members, Consumer<PlanBuilder> script, List<Need> needs) {
+public record Scenario(
+        String name, String description, int members, Consumer<PlanBuilder> setup, List<Requirement> requirements) {
     /**
      * An event that must occur.
      *
-     * @param what its name
+     * @param description its name
      * @param times counts how often it occurred
      */
-    public record Need(String what, ToLongFunction<RunSummary> times) {
-        static Need fault(Fault.Kind kind) {
-            return new Need(kind.name(), tally -> tally.faults(kind));
+    public record Requirement(String description, ToLongFunction<RunSummary> times) {
+        static Requirement fault(Fault.Kind kind) {
+            return new Requirement(kind.name(), summary -> summary.faults(kind));
         }
 
-        static Need death(String failpoint) {
-            return new Need("death at " + failpoint, tally -> tally.deaths().getOrDefault(failpoint, 0L));
+        static Requirement crash(String failpoint) {
+            return new Requirement(
+                    "death at " + failpoint, summary -> summary.crashes().getOrDefault(failpoint, 0L));
         }
 
-        static Need moment(CoverageEvent moment) {
-            return new Need(moment.name(), tally -> tally.times(moment));
+        static Requirement event(CoverageEvent event) {
+            return new Requirement(event.name(), summary -> summary.times(event));
         }
     }
 
     public Scenario {
-        needs = List.copyOf(needs);
+        requirements = List.copyOf(requirements);
     }
 
-    static Scenario of(String name, String what, int members, Consumer<PlanBuilder> script, Need... needs) {
-        return new Scenario(name, what, members, script, Arrays.asList(needs));
+    static Scenario of(
+            String name, String description, int members, Consumer<PlanBuilder> setup, Requirement... requirements) {
+        return new Scenario(name, description, members, setup, Arrays.asList(requirements));
     }
 
     /** The plan of this scenario for one seed. */
     public Plan plan(long seed) {
         var plan = new PlanBuilder(name, members, seed);
-        script.accept(plan);
+        setup.accept(plan);
         return plan.plan();
     }
 }

@@ -3,7 +3,7 @@ package io.actd.simulation.scenario;
 import io.actd.simulation.runner.Failure;
 import io.actd.simulation.runner.RunSummary;
 import io.actd.simulation.runner.SimulationRunner;
-import io.actd.simulation.scenario.Scenario.Need;
+import io.actd.simulation.scenario.Scenario.Requirement;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -29,35 +29,36 @@ public record ScenarioResult(Scenario scenario, List<RunSummary> bySeed) {
 
     /** The failures of all seeds. */
     public List<Failure> failures() {
-        return bySeed.stream().flatMap(tally -> tally.failures().stream()).toList();
+        return bySeed.stream().flatMap(summary -> summary.failures().stream()).toList();
     }
 
     /** The required events that occurred in fewer than half of the seeds: then the scenario does not test its bug. */
-    public List<String> missing() {
-        return scenario.needs().stream()
-                .filter(need -> 2 * seedsWith(need) < bySeed.size())
-                .map(need -> need.what() + " in " + seedsWith(need) + " of " + bySeed.size() + " seeds")
+    public List<String> unmetRequirements() {
+        return scenario.requirements().stream()
+                .filter(requirement -> 2 * seedsWith(requirement) < bySeed.size())
+                .map(requirement ->
+                        requirement.description() + " in " + seedsWith(requirement) + " of " + bySeed.size() + " seeds")
                 .toList();
     }
 
-    private long seedsWith(Need need) {
+    private long seedsWith(Requirement requirement) {
         return bySeed.stream()
-                .filter(tally -> need.times().applyAsLong(tally) > 0)
+                .filter(summary -> requirement.times().applyAsLong(summary) > 0)
                 .count();
     }
 
     /** One line with the results. */
     public String summary() {
-        var came = scenario.needs().stream()
-                .map(need -> need.what() + " "
-                        + bySeed.stream().mapToLong(need.times()).sum())
+        var counts = scenario.requirements().stream()
+                .map(requirement -> requirement.description() + " "
+                        + bySeed.stream().mapToLong(requirement.times()).sum())
                 .collect(Collectors.joining(", "));
         return "%-16s %s; in %d seeds: %s; %s"
                 .formatted(
                         scenario.name(),
-                        scenario.what(),
+                        scenario.description(),
                         bySeed.size(),
-                        came,
+                        counts,
                         failures().isEmpty() ? "none failed" : failures().size() + " FAILED");
     }
 }

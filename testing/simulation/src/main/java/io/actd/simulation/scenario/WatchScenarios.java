@@ -1,8 +1,8 @@
 package io.actd.simulation.scenario;
 
-import static io.actd.simulation.scenario.PlanBuilder.SOMEBODY;
-import static io.actd.simulation.scenario.Scenario.Need.fault;
-import static io.actd.simulation.scenario.Scenario.Need.moment;
+import static io.actd.simulation.scenario.PlanBuilder.RANDOM_HOST;
+import static io.actd.simulation.scenario.Scenario.Requirement.event;
+import static io.actd.simulation.scenario.Scenario.Requirement.fault;
 
 import io.actd.simulation.check.CoverageEvent;
 import io.actd.simulation.client.Workload.Mix;
@@ -22,90 +22,90 @@ final class WatchScenarios {
                         "W1",
                         "watches of a member that was away and is sent the store",
                         3,
-                        script -> script.clients(4, Mix.WRITES, 15)
+                        builder -> builder.clients(4, Mix.WRITES, 15)
                                 .watches(5)
                                 .shortLog()
-                                .rounds(6_000, new Step(0, Kind.ISOLATE, SOMEBODY, 4_000)),
-                        moment(CoverageEvent.STORE_INSTALLED),
-                        moment(CoverageEvent.PROGRESS_TOLD)),
+                                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000)),
+                        event(CoverageEvent.SNAPSHOT_INSTALLED),
+                        event(CoverageEvent.PROGRESS_NOTIFIED)),
                 Scenario.of(
                         "W2",
                         "watches that begin in the future, on members that are sent the store",
                         3,
-                        script -> script.clients(4, Mix.WRITES, 15)
+                        builder -> builder.clients(4, Mix.WRITES, 15)
                                 .watches(5)
                                 .shortLog()
-                                .rounds(6_000, new Step(0, Kind.ISOLATE, SOMEBODY, 4_000)),
-                        moment(CoverageEvent.STORE_INSTALLED),
-                        moment(CoverageEvent.WATCH_BEGUN_AHEAD)),
+                                .rounds(6_000, new Step(0, Kind.ISOLATE, RANDOM_HOST, 4_000)),
+                        event(CoverageEvent.SNAPSHOT_INSTALLED),
+                        event(CoverageEvent.WATCH_STARTED_IN_FUTURE)),
                 Scenario.of(
                         "W3",
                         "watches that ask how far they have come while they read history",
                         3,
-                        script -> script.clients(5, Mix.WRITES, 15)
+                        builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(5)
-                                .late(30)
+                                .schedulingDelay(30)
                                 .compactsEvery(NEVER)
-                                .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(CoverageEvent.PROGRESS_TOLD),
-                        moment(CoverageEvent.WATCH_READ_HISTORY)),
+                                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        event(CoverageEvent.PROGRESS_NOTIFIED),
+                        event(CoverageEvent.WATCH_READ_HISTORY)),
                 Scenario.of(
                         "W4",
                         "compaction overtakes watches that read slowly",
                         3,
-                        script -> script.clients(5, Mix.WRITES, 15)
+                        builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(5)
                                 .compactsEvery(400)
-                                .rounds(4_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(CoverageEvent.WATCH_OVERTAKEN)),
+                                .rounds(4_000, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        event(CoverageEvent.WATCH_COMPACTED)),
                 Scenario.of(
                         "W5",
                         "compaction exactly at a deletion that watches have yet to be told of",
                         3,
-                        script -> script.clients(5, Mix.WRITES, 15)
+                        builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(5)
                                 .compactsEvery(300)
-                                .rounds(3_000, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(CoverageEvent.COMPACTED_AT_A_DELETION),
-                        moment(CoverageEvent.WATCH_RESUMED)),
+                                .rounds(3_000, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        event(CoverageEvent.COMPACTED_AT_TOMBSTONE),
+                        event(CoverageEvent.WATCH_RESUMED)),
                 Scenario.of(
                         "W6",
                         "watches begin at the compacted revision, which deleted a key",
                         3,
-                        script -> script.clients(5, Mix.WRITES, 15)
+                        builder -> builder.clients(5, Mix.WRITES, 15)
                                 .watches(7)
                                 .compactsEvery(150)
-                                .rounds(1_500, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(CoverageEvent.COMPACTED_AT_A_DELETION),
-                        moment(CoverageEvent.WATCH_OVERTAKEN)),
+                                .rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        event(CoverageEvent.COMPACTED_AT_TOMBSTONE),
+                        event(CoverageEvent.WATCH_COMPACTED)),
                 Scenario.of(
                         "W7",
                         "watches with filters begin again and again on other members",
                         3,
-                        script -> script.watches(7).rounds(1_500, new Step(0, Kind.KILL, SOMEBODY)),
-                        moment(CoverageEvent.WATCH_RESUMED),
-                        moment(CoverageEvent.WATCH_READ_HISTORY)),
+                        builder -> builder.watches(7).rounds(1_500, new Step(0, Kind.KILL, RANDOM_HOST)),
+                        event(CoverageEvent.WATCH_RESUMED),
+                        event(CoverageEvent.WATCH_READ_HISTORY)),
                 Scenario.of(
                         "W10",
                         "watches of a store in which hardly anything happens",
                         3,
-                        script -> script.clients(1, Mix.USUAL, 1_000)
+                        builder -> builder.clients(1, Mix.MIXED, 1_000)
                                 .pauses(20_000)
                                 .leases(0)
-                                .rounds(20_000, new Step(0, Kind.MOVE_LEADER, SOMEBODY)),
-                        moment(CoverageEvent.PROGRESS_TOLD)),
+                                .rounds(20_000, new Step(0, Kind.MOVE_LEADER, RANDOM_HOST)),
+                        event(CoverageEvent.PROGRESS_NOTIFIED)),
                 Scenario.of(
                         "W13",
                         "watches go on behind the last revision they had, through any break",
                         3,
-                        script -> script.clients(5, Mix.WRITES, 8)
+                        builder -> builder.clients(5, Mix.WRITES, 8)
                                 .watches(5)
-                                .late(20)
+                                .schedulingDelay(20)
                                 .compactsEvery(NEVER)
-                                .rounds(2_000, new Step(0, Kind.KILL, SOMEBODY))
-                                .rounds(4_000, new Step(0, Kind.PAUSE, SOMEBODY, 1_500)),
+                                .rounds(2_000, new Step(0, Kind.KILL, RANDOM_HOST))
+                                .rounds(4_000, new Step(0, Kind.PAUSE, RANDOM_HOST, 1_500)),
                         fault(Kind.KILL),
-                        moment(CoverageEvent.WATCH_RESUMED),
-                        moment(CoverageEvent.WATCH_READ_HISTORY)));
+                        event(CoverageEvent.WATCH_RESUMED),
+                        event(CoverageEvent.WATCH_READ_HISTORY)));
     }
 }

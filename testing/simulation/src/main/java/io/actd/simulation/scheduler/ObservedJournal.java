@@ -12,40 +12,40 @@ import org.apache.pekko.persistence.journal.EventSeq;
  */
 public final class ObservedJournal implements EventAdapter {
     /** Gets each batch, in order. */
-    public interface Reader {
+    public interface Listener {
         /** The log contained this batch when it was read at the start. */
-        void recovers(WalBatch batch);
+        void onRecovered(WalBatch batch);
 
         /** The batch is about to be written; all batches written before it by this process are durable. */
-        void writes(WalBatch batch);
+        void onWrite(WalBatch batch);
     }
 
     /** A reader that does nothing. */
-    public static final Reader NOBODY = new Reader() {
+    public static final Listener NO_OP = new Listener() {
         @Override
-        public void recovers(WalBatch batch) {}
+        public void onRecovered(WalBatch batch) {}
 
         @Override
-        public void writes(WalBatch batch) {}
+        public void onWrite(WalBatch batch) {}
     };
 
     /** Passes a reader to an actor system. */
-    static final class ReaderSetup extends Setup {
-        private final Reader reader;
+    static final class ListenerSetup extends Setup {
+        private final Listener listener;
 
-        ReaderSetup(Reader reader) {
-            this.reader = reader;
+        ListenerSetup(Listener listener) {
+            this.listener = listener;
         }
     }
 
-    private final Reader reader;
+    private final Listener listener;
 
     public ObservedJournal(ExtendedActorSystem system) {
-        this.reader = system.settings()
+        this.listener = system.settings()
                 .setup()
-                .get(ReaderSetup.class)
+                .get(ListenerSetup.class)
                 .orElseThrow(() -> new IllegalStateException("nobody reads along"))
-                .reader;
+                .listener;
     }
 
     @Override
@@ -55,13 +55,13 @@ public final class ObservedJournal implements EventAdapter {
 
     @Override
     public Object toJournal(Object event) {
-        reader.writes((WalBatch) event);
+        listener.onWrite((WalBatch) event);
         return event;
     }
 
     @Override
     public EventSeq fromJournal(Object event, String manifest) {
-        reader.recovers((WalBatch) event);
+        listener.onRecovered((WalBatch) event);
         return EventSeq.single(event);
     }
 }

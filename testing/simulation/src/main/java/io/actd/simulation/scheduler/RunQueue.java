@@ -25,7 +25,7 @@ public final class RunQueue {
 
         long atNanos;
         long order;
-        boolean beforeAll;
+        boolean runsFirst;
 
         Task(VirtualProcess process, Object lane, String label, Runnable run, long atNanos) {
             this.process = process;
@@ -36,14 +36,14 @@ public final class RunQueue {
         }
     }
 
-    private static final int MANY = 256;
+    private static final int PURGE_THRESHOLD = 256;
 
     private final Thread thread = Thread.currentThread();
-    private volatile @Nullable IllegalStateException foreign;
+    private volatile @Nullable IllegalStateException foreignThreadError;
     private final SplittableRandom random;
     private final Trace trace;
     private final List<Task> ready = new ArrayList<>();
-    private final PriorityQueue<Task> later = new PriorityQueue<>(
+    private final PriorityQueue<Task> scheduled = new PriorityQueue<>(
             (a, b) -> a.atNanos != b.atNanos ? Long.compare(a.atNanos, b.atNanos) : Long.compare(a.order, b.order));
     private final IdentityHashMap<Object, Long> busyUntil = new IdentityHashMap<>();
     private long nowNanos;
@@ -51,7 +51,7 @@ public final class RunQueue {
     private long added;
     private long steps;
     private int cancelled;
-    private long latenessNanos;
+    private long schedulingDelayNanos;
 
     public RunQueue(SplittableRandom random, Trace trace) {
         this.random = random;
@@ -59,8 +59,8 @@ public final class RunQueue {
     }
 
     /** From now on, tasks for other threads may start up to {@code nanos} later, as on a busy machine. */
-    public void latenessUpTo(long nanos) {
-        latenessNanos = nanos;
+    public void setMaxSchedulingDelay(long nanos) {
+        schedulingDelayNanos = nanos;
     }
 
     /** The virtual time of the running task, in nanoseconds since the beginning. */
@@ -88,22 +88,23 @@ public final class RunQueue {
     }
 
     /** Runs the task as soon as the process has a thread for it. */
-    void soon(VirtualProcess process, Object lane, String label, Runnable run) {
-        long late = latenessNanos == 0 || random.nextInt(4) != 0 ? 0 : random.nextLong(latenessNanos);
-        add(new Task(process, lane, label, run, now() + late));
+    void submit(VirtualProcess process, Object lane, String label, Runnable run) {
+        long delayNanos =
+                schedulingDelayNanos == 0 || random.nextInt(4) != 0 ? 0 : random.nextLong(schedulingDelayNanos);
+        add(new Task(process, lane, label, run, now() + delayNanos));
     }
 
     /**
      * Runs it at once if the running task has not waited. Otherwise it runs at the end of the wait, before all other tasks of
      * that moment, and in the order of the calls.
      */
-    void onceWaited(VirtualProcess process, Runnable run) {
+    void afterBlocking(VirtualProcess process, Runnable run) {
         if (spentNanos == 0) {
             run.run();
             return;
         }
         var task = new Task(process, run, "waited", run, now());
-        task.beforeAll = true;
+        task.runsFirst = true;
         add(task);
     }
 
@@ -116,30 +117,30 @@ public final class RunQueue {
 
     private void cancel(Task task) {
         task.run = null;
-        if (++cancelled > MANY && cancelled > later.size() / 2) {
-            later.removeIf(t -> t.run == null);
+        if (++cancelled > PURGE_THRESHOLD && cancelled > scheduled.size() / 2) {
+            scheduled.removeIf(t -> t.run == null);
             cancelled = 0;
         }
     }
 
     private void add(Task task) {
         if (Thread.currentThread() != thread) {
-            foreign = new IllegalStateException("a foreign thread has work: " + Thread.currentThread());
-            throw foreign;
+            foreignThreadError = new IllegalStateException("a foreign thread has work: " + Thread.currentThread());
+            throw foreignThreadError;
         }
         task.order = added++;
         if (task.atNanos <= nowNanos) ready.add(task);
-        else later.add(task);
+        else scheduled.add(task);
     }
 
     /** Runs one task; false if nothing is left to run up to that time. */
     public boolean step(long untilNanos) {
         while (true) {
             if (ready.isEmpty()) {
-                if (!moveOn(untilNanos)) return false;
+                if (!advanceTime(untilNanos)) return false;
                 continue;
             }
-            var task = draw();
+            var task = pickRandom();
             if (task.run == null || !task.process.isAlive()) continue;
             if (task.process.isPaused()) {
                 task.process.park(() -> add(task));
@@ -159,29 +160,29 @@ public final class RunQueue {
         }
     }
 
-    private Task draw() {
+    private Task pickRandom() {
         int last = ready.size() - 1;
         int at = last == 0 ? 0 : random.nextInt(last + 1);
-        var drawn = ready.get(at);
+        var picked = ready.get(at);
         ready.set(at, ready.get(last));
         ready.remove(last);
-        return drawn;
+        return picked;
     }
 
-    private boolean moveOn(long untilNanos) {
-        var intruder = foreign;
-        if (intruder != null) throw intruder;
-        var next = later.peek();
+    private boolean advanceTime(long untilNanos) {
+        var error = foreignThreadError;
+        if (error != null) throw error;
+        var next = scheduled.peek();
         if (next == null || next.atNanos > untilNanos) {
             nowNanos = Math.max(nowNanos, untilNanos);
             return false;
         }
         nowNanos = next.atNanos;
         while (next != null && next.atNanos <= nowNanos) {
-            later.remove();
-            if (!next.beforeAll) ready.add(next);
+            scheduled.remove();
+            if (!next.runsFirst) ready.add(next);
             else if (next.run != null && next.process.isAlive()) next.run.run();
-            next = later.peek();
+            next = scheduled.peek();
         }
         return true;
     }

@@ -45,12 +45,12 @@ public final class RunQueueConfigurator extends MessageDispatcherConfigurator {
 
         @Override
         public void dispatch(ActorCell receiver, Envelope message) {
-            process.onceWaited(() -> super.dispatch(receiver, message));
+            process.afterBlocking(() -> super.dispatch(receiver, message));
         }
 
         @Override
         public void systemDispatch(ActorCell receiver, SystemMessage message) {
-            process.onceWaited(() -> super.systemDispatch(receiver, message));
+            process.afterBlocking(() -> super.systemDispatch(receiver, message));
         }
     }
 }

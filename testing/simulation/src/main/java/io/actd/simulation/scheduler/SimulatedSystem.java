@@ -33,18 +33,18 @@ public final class SimulatedSystem {
             "pekko.remote",
             "pekko.stream");
     private static final ActorSystemSetup SETUP = ActorSystemSetup.create(
-            BootstrapSetup.create(Optional.of(new QuickLoader()), Optional.of(config()), Optional.empty()));
+            BootstrapSetup.create(Optional.of(new ResourceHidingLoader()), Optional.of(config()), Optional.empty()));
 
     private SimulatedSystem() {}
 
     /**
      * Creates the actor system of a process. Its guardian starts with the next steps of the queue.
      *
-     * @param reader gets all batches that its log recovers and writes
+     * @param listener gets all batches that its log recovers and writes
      */
     public static <T> ActorSystem<T> create(
-            VirtualProcess process, Behavior<T> guardian, ObservedJournal.Reader reader) {
-        var setup = SETUP.withSetup(new ObservedJournal.ReaderSetup(reader));
+            VirtualProcess process, Behavior<T> guardian, ObservedJournal.Listener listener) {
+        var setup = SETUP.withSetup(new ObservedJournal.ListenerSetup(listener));
         return process.start(() -> ActorSystem.create(guardian, "actd", setup));
     }
 
@@ -52,10 +52,10 @@ public final class SimulatedSystem {
      * Hides files that each new actor system would read again, because this takes most of its start: the manifests of all jars,
      * and the default settings, which {@link #config} already has.
      */
-    private static final class QuickLoader extends ClassLoader {
+    private static final class ResourceHidingLoader extends ClassLoader {
         private static final Set<String> HIDDEN = Set.of("META-INF/MANIFEST.MF", "reference.conf");
 
-        QuickLoader() {
+        ResourceHidingLoader() {
             super(SimulatedSystem.class.getClassLoader());
         }
 
@@ -91,15 +91,15 @@ public final class SimulatedSystem {
                         """.formatted(
                         VirtualScheduler.class.getName(), ObservedJournal.class.getName(), WalBatch.class.getName()))
                 .withFallback(ConfigFactory.load());
-        return withRunQueue(small(all).root()).toConfig();
+        return withRunQueue(withoutUnused(all).root()).toConfig();
     }
 
     /** Removes settings that no simulated member uses, because Pekko Persistence merges all settings at each start. */
-    private static Config small(Config all) {
-        var small = all.withOnlyPath("pekko").withFallback(all.withOnlyPath("actd"));
-        for (var unused : UNUSED) small = small.withoutPath(unused);
-        var nothing = UNUSED.stream().map(path -> path + " {}").collect(Collectors.joining("\n"));
-        return small.withFallback(ConfigFactory.parseString(nothing));
+    private static Config withoutUnused(Config all) {
+        var withoutUnused = all.withOnlyPath("pekko").withFallback(all.withOnlyPath("actd"));
+        for (var unused : UNUSED) withoutUnused = withoutUnused.withoutPath(unused);
+        var emptySections = UNUSED.stream().map(path -> path + " {}").collect(Collectors.joining("\n"));
+        return withoutUnused.withFallback(ConfigFactory.parseString(emptySections));
     }
 
     /** Makes all dispatchers use the run queue. Each object with the setting {@code executor} is a dispatcher. */

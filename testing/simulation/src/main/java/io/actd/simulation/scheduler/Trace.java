@@ -23,7 +23,7 @@ public final class Trace {
     }
 
     /** True if there is a reader for the lines. */
-    public boolean isRead() {
+    public boolean isPrinting() {
         return lines != null;
     }
 
@@ -55,7 +55,7 @@ public final class Trace {
     }
 
     private void line(long nowNanos, String process, String text) {
-        var reader = lines;
-        if (reader != null) reader.accept("%14.6f %-4s %s".formatted(nowNanos / 1e9, process, text));
+        var sink = lines;
+        if (sink != null) sink.accept("%14.6f %-4s %s".formatted(nowNanos / 1e9, process, text));
     }
 }

@@ -26,7 +26,7 @@ public final class VirtualProcess {
     private final List<Runnable> parked = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
-    private long heldUp;
+    private long parkedTasks;
 
     /** @param clockRate seconds that its clock counts in a true second */
     public VirtualProcess(String name, RunQueue queue, double clockRate) {
@@ -43,10 +43,10 @@ public final class VirtualProcess {
     }
 
     /** Creates an actor system (or another object) as part of this process. */
-    public <T> T start(Supplier<T> made) {
+    public <T> T start(Supplier<T> factory) {
         STARTING.get().push(this);
         try {
-            return made.get();
+            return factory.get();
         } finally {
             STARTING.get().pop();
         }
@@ -65,7 +65,7 @@ public final class VirtualProcess {
     }
 
     /** Kills the process: none of its tasks runs any more. */
-    public void die() {
+    public void kill() {
         alive = false;
         parked.clear();
     }
@@ -83,13 +83,13 @@ public final class VirtualProcess {
     }
 
     /** The number of tasks that had to wait because the process was paused. */
-    public long heldUp() {
-        return heldUp;
+    public long parkedTasks() {
+        return parkedTasks;
     }
 
-    void park(Runnable again) {
-        heldUp++;
-        parked.add(again);
+    void park(Runnable task) {
+        parkedTasks++;
+        parked.add(task);
     }
 
     /** The time of its monotonic clock. */
@@ -103,13 +103,13 @@ public final class VirtualProcess {
     }
 
     /** Runs the task in this process as soon as a thread is free. */
-    public void soon(String label, Runnable run) {
-        queue.soon(this, run, label, run);
+    public void submit(String label, Runnable run) {
+        queue.submit(this, run, label, run);
     }
 
     /** Runs it now, or at the end of the running task's wait. */
-    void onceWaited(Runnable run) {
-        queue.onceWaited(this, run);
+    void afterBlocking(Runnable run) {
+        queue.afterBlocking(this, run);
     }
 
     /** A thread pool of this process, as large as it needs to be. */
@@ -127,7 +127,7 @@ public final class VirtualProcess {
 
         @Override
         public void execute(Runnable task) {
-            queue.soon(VirtualProcess.this, task, label(task), task);
+            queue.submit(VirtualProcess.this, task, label(task), task);
         }
 
         private String label(Runnable task) {

@@ -32,14 +32,14 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
     public Cancellable schedule(
             FiniteDuration initialDelay, FiniteDuration interval, Runnable task, ExecutionContext executor) {
         var timer = new Timer();
-        var again = new Runnable() {
+        var repeating = new Runnable() {
             @Override
             public void run() {
                 task.run();
                 timer.arm(interval.toNanos(), this, executor);
             }
         };
-        timer.arm(initialDelay.toNanos(), again, executor);
+        timer.arm(initialDelay.toNanos(), repeating, executor);
         return timer;
     }
 
@@ -54,12 +54,12 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
     private final class Timer implements Cancellable {
         private boolean cancelled;
         private boolean fired;
-        private Runnable takeBack = () -> {};
+        private Runnable cancelTask = () -> {};
 
         void arm(long delayNanos, Runnable task, ExecutionContext executor) {
             if (cancelled) return;
             fired = false;
-            takeBack = process.after(delayNanos, "timer", () -> fire(task, executor));
+            cancelTask = process.after(delayNanos, "timer", () -> fire(task, executor));
         }
 
         private void fire(Runnable task, ExecutionContext executor) {
@@ -72,7 +72,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
         public boolean cancel() {
             if (cancelled || fired) return false;
             cancelled = true;
-            takeBack.run();
+            cancelTask.run();
             return true;
         }
 

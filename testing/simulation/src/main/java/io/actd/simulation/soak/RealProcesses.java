@@ -22,47 +22,47 @@ import java.util.stream.Stream;
  * <p>A failed round keeps its output and the logs of its servers in {@code multi-jvm-tests/target/soak/SEED}.
  */
 final class RealProcesses {
-    private static final Duration PATIENCE = Duration.ofHours(2);
-    private static final Duration END_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofHours(2);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     /** Every test of every module except {@code multi-jvm-tests}, whose stories would take hours at this scale. */
-    private static final String IN_FULL = """
+    private static final String FULL_TESTS = """
             mvn -B -Dfast -pl '!multi-jvm-tests' verify -Dexcluded.tags=nothing -Dactd.windows=10000 \
             -Dsimulation.seeds=2400 -Dsimulation.twice=2400 -Dsimulation.each=2 -Dsimulation.part=1 -Dfaults.scale=8 -Djoin.rounds=50""";
 
     /** The plug-ins for Pekko once more, with the newest Pekko and against etcd. */
-    private static final String PLUG_INS = """
+    private static final String PLUGIN_TESTS = """
             mvn -B -Dfast -pl clients/pekko-persistence -am verify -Dexcluded.tags=nothing -Dactd.etcd="$(testing/bench/get-etcd)" -Dpekko.version=1.7.0 \
             -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='io.actd.pekko.**.*IT' -Dfailsafe.failIfNoSpecifiedTests=false""";
 
-    private static final String STORIES = """
+    private static final String MULTI_JVM_TESTS = """
             mvn -B -Dfast -Daot.skip=false -pl multi-jvm-tests -am verify -Dexcluded.tags=nothing -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false \
             -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test=""";
 
     /** The stories in which the storage engine matters. */
-    private static final String OF_ENGINES =
+    private static final String ENGINE_TESTS =
             "CrashIT,PowerLostIT,SingleMemberPowerLostIT,MemberReplacedIT,DiskFullIT,CorruptStoreIT";
 
     private final Path project;
     private final Path target;
-    private final SoakReport proof;
-    private final Duration patience;
+    private final SoakReport report;
+    private final Duration timeout;
 
     /** @param project the project's directory */
     RealProcesses(Path project) {
-        this(project, PATIENCE);
+        this(project, COMMAND_TIMEOUT);
     }
 
-    /** @param patience the longest time for a command */
-    RealProcesses(Path project, Duration patience) {
+    /** @param timeout the longest time for a command */
+    RealProcesses(Path project, Duration timeout) {
         this.project = project;
-        this.patience = patience;
+        this.timeout = timeout;
         this.target = project.resolve("multi-jvm-tests").resolve("target");
-        this.proof = new SoakReport(project);
+        this.report = new SoakReport(project);
     }
 
     /** Packages the product, then runs rounds for that time; true if nothing failed. */
-    boolean play(double seconds, long firstSeed) throws IOException {
+    boolean run(double seconds, long firstSeed) throws IOException {
         var packaging =
                 List.of("mvn", "-B", "-q", "-Dfast", "-DskipTests", "-pl", "node,multi-jvm-tests", "-am", "package");
         var log = Files.createDirectories(target.resolve("soak")).resolve("package.log");
@@ -70,13 +70,13 @@ final class RealProcesses {
             System.out.println("stories: packaging failed, see " + log);
             return false;
         }
-        long end = System.nanoTime() + (long) (seconds * 1e9);
-        var rounds = new Rounds(stories(), firstSeed);
+        long terminate = System.nanoTime() + (long) (seconds * 1e9);
+        var rounds = new Rounds(testNames(), firstSeed);
         boolean ok = true;
-        for (var round = next(rounds, end); round.isPresent(); round = next(rounds, end)) {
-            long begun = System.nanoTime();
-            ok &= play(round.get());
-            rounds.took(round.get(), (System.nanoTime() - begun) / 1e9);
+        for (var round = next(rounds, terminate); round.isPresent(); round = next(rounds, terminate)) {
+            long startNanos = System.nanoTime();
+            ok &= run(round.get());
+            rounds.recordDuration(round.get(), (System.nanoTime() - startNanos) / 1e9);
         }
         return ok;
     }
@@ -86,7 +86,7 @@ final class RealProcesses {
     }
 
     /** The names of all tests with real processes, also those that {@code ./check} leaves out, and the failover. */
-    List<String> stories() throws IOException {
+    List<String> testNames() throws IOException {
         try (var files = Files.walk(project.resolve("multi-jvm-tests/src/test/java"))) {
             var tests = files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith("IT.java"))
@@ -97,36 +97,36 @@ final class RealProcesses {
 
     /** Runs those tests in full of which {@code ./check} runs only a part; true if they succeeded. */
     boolean testInFull() throws IOException {
-        boolean ok = testInFull("tests", IN_FULL);
-        ok &= testInFull("stories", STORIES + "'io.actd.multijvm.**.*IT'");
-        ok &= testInFull("stories on RocksDB", "ETCD_BACKEND=rocksdb " + STORIES + OF_ENGINES);
-        return testInFull("tests of plug-ins", PLUG_INS) && ok;
+        boolean ok = testInFull("tests", FULL_TESTS);
+        ok &= testInFull("stories", MULTI_JVM_TESTS + "'io.actd.multijvm.**.*IT'");
+        ok &= testInFull("stories on RocksDB", "ETCD_BACKEND=rocksdb " + MULTI_JVM_TESTS + ENGINE_TESTS);
+        return testInFull("tests of plug-ins", PLUGIN_TESTS) && ok;
     }
 
-    private boolean testInFull(String what, String command) throws IOException {
-        var log = Files.createDirectories(target.resolve("soak")).resolve(what.replace(' ', '-') + ".log");
+    private boolean testInFull(String label, String command) throws IOException {
+        var log = Files.createDirectories(target.resolve("soak")).resolve(label.replace(' ', '-') + ".log");
         boolean ok = succeeds(List.of("sh", "-c", command), log);
-        System.out.println(what + " in full: " + (ok ? "succeeded" : "FAILED, see " + log));
+        System.out.println(label + " in full: " + (ok ? "succeeded" : "FAILED, see " + log));
         return ok;
     }
 
     /** Runs one round, and adds its counts to the page; true if nothing failed. */
-    boolean play(Round round) throws IOException {
-        long begun = System.nanoTime();
+    boolean run(Round round) throws IOException {
+        long startNanos = System.nanoTime();
         int before = lines().size();
         var logs = Files.createDirectories(target.resolve("soak").resolve(Long.toString(round.seed())));
-        for (var story : round.stories()) for (var report : reports(story)) Files.delete(report);
+        for (var testName : round.testNames()) for (var report : reports(testName)) Files.delete(report);
         var failed = new ArrayList<List<String>>();
         for (var command : round.commands(logs))
             if (!succeeds(command, logs.resolve("output.log"))) failed.add(command);
         var counts = countsSince(before);
         if (!failed.isEmpty()) counts.putIfAbsent(SoakReport.FAILED, 1L); // the build failed, or the round was ended
-        proof.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
+        report.add(SoakReport.Environment.REAL_PROCESSES, counts, "seed " + round.seed());
         System.out.printf(
                 "seed %d: %d tests at scale %d in %.0f s: %s%n",
-                round.seed(), round.stories().size(), round.scale(), (System.nanoTime() - begun) / 1e9, counts);
-        if (failed.isEmpty()) forget(logs);
-        else explain(round, failed, logs);
+                round.seed(), round.testNames().size(), round.scale(), (System.nanoTime() - startNanos) / 1e9, counts);
+        if (failed.isEmpty()) deleteLogs(logs);
+        else printReplayCommands(round, failed, logs);
         return failed.isEmpty();
     }
 
@@ -145,33 +145,33 @@ final class RealProcesses {
         return counts;
     }
 
-    private void explain(Round round, List<List<String>> failed, Path logs) throws IOException {
+    private void printReplayCommands(Round round, List<List<String>> failed, Path logs) throws IOException {
         System.out.println("FAILED, see " + logs + "; to play it again:");
-        for (var story : round.stories()) {
-            boolean isTest = !story.equals(Round.FAILOVER);
-            if (isTest ? reportedAsFailed(story) : failed.contains(round.failover()))
-                System.out.println("  " + round.again(story));
+        for (var testName : round.testNames()) {
+            boolean isTest = !testName.equals(Round.FAILOVER);
+            if (isTest ? reportedAsFailed(testName) : failed.contains(round.failover()))
+                System.out.println("  " + round.replayCommand(testName));
         }
     }
 
-    private boolean reportedAsFailed(String story) throws IOException {
-        for (var file : reports(story)) {
+    private boolean reportedAsFailed(String testName) throws IOException {
+        for (var file : reports(testName)) {
             var report = Files.readString(file);
             if (!report.contains("<failure") && !report.contains("<error")) return false;
         }
         return true; // a test without a report did not finish
     }
 
-    private List<Path> reports(String story) throws IOException {
+    private List<Path> reports(String testName) throws IOException {
         var reports = target.resolve("failsafe-reports");
         if (!Files.isDirectory(reports)) return List.of();
         try (var files = Files.list(reports)) {
-            return files.filter(file -> file.toString().endsWith("." + story + ".xml"))
+            return files.filter(file -> file.toString().endsWith("." + testName + ".xml"))
                     .toList();
         }
     }
 
-    private static void forget(Path logs) throws IOException {
+    private static void deleteLogs(Path logs) throws IOException {
         try (var files = Files.list(logs)) {
             for (var file : files.toList()) Files.delete(file);
         }
@@ -185,40 +185,40 @@ final class RealProcesses {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        var ending = new Thread(() -> end(process));
-        Runtime.getRuntime().addShutdownHook(ending);
+        var shutdownHook = new Thread(() -> terminate(process));
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
-            if (process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
-            System.out.println("not over after " + patience.toMinutes() + " minutes: " + String.join(" ", command));
+            if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) return process.exitValue() == 0;
+            System.out.println("not over after " + timeout.toMinutes() + " minutes: " + String.join(" ", command));
             return false;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         } finally {
-            end(process);
-            goOnWithout(ending);
+            terminate(process);
+            removeHook(shutdownHook);
         }
     }
 
-    private static void goOnWithout(Thread hook) {
+    private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException weAreEnding) {
+        } catch (IllegalStateException shuttingDown) {
             new Semaphore(0).acquireUninterruptibly(); // an interrupted round is not counted
         }
     }
 
     /** Ends a process and all its descendants, and returns when they are gone. */
-    private static void end(Process process) {
+    private static void terminate(Process process) {
         var all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
         all.forEach(ProcessHandle::destroy);
-        var gone =
+        var exited =
                 CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
         try {
-            gone.get(END_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            exited.get(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             all.forEach(ProcessHandle::destroyForcibly);
-            gone.join();
+            exited.join();
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
         }

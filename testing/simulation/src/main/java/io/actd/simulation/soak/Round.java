@@ -8,10 +8,10 @@ import java.util.List;
  * Some tests with real processes, run once with one seed.
  *
  * @param seed for the random requests of the clients
- * @param stories names of test classes, and {@link #FAILOVER}
+ * @param testNames names of test classes, and {@link #FAILOVER}
  * @param scale how many times as long as in {@code ./check} each test runs
  */
-record Round(long seed, List<String> stories, int scale) {
+record Round(long seed, List<String> testNames, int scale) {
     /** Not a test class, but the command that measures how long the cluster has no leader. */
     static final String FAILOVER = "failover";
 
@@ -23,19 +23,21 @@ record Round(long seed, List<String> stories, int scale) {
     /** The commands that run all tests, in this order. Failed tests leave their logs in {@code logs}. */
     List<List<String>> commands(Path logs) {
         var commands = new ArrayList<List<String>>();
-        var tests = stories.stream().filter(story -> !story.equals(FAILOVER)).toList();
+        var tests = testNames.stream()
+                .filter(testName -> !testName.equals(FAILOVER))
+                .toList();
         if (!tests.isEmpty()) {
             var maven = new ArrayList<>(maven(String.join(",", tests)));
             maven.add("-Dkept.logs=" + logs.toAbsolutePath());
             commands.add(maven);
         }
-        if (stories.contains(FAILOVER)) commands.add(failover());
+        if (testNames.contains(FAILOVER)) commands.add(failover());
         return commands;
     }
 
     /** The command that runs one of the tests again. */
-    String again(String story) {
-        return String.join(" ", story.equals(FAILOVER) ? failover() : maven(story));
+    String replayCommand(String testName) {
+        return String.join(" ", testName.equals(FAILOVER) ? failover() : maven(testName));
     }
 
     private List<String> maven(String tests) {

@@ -8,42 +8,42 @@ import java.util.Random;
 
 /** Distributes tests to rounds, as many to a round as there is time for. All tests run once before any runs a second time. */
 final class Rounds {
-    private static final double LONGEST_SECONDS = 600;
+    private static final double MAX_ROUND_SECONDS = 600;
     private static final double START_SECONDS = 30;
     private static final double FIRST_GUESS_SECONDS = 20;
-    private static final int MOST_SCALE = 3;
+    private static final int MAX_SCALE = 3;
 
-    private final List<String> stories;
+    private final List<String> testNames;
     private long seed;
-    private int dealt;
-    private double playedSeconds;
-    private int played; // stories × scale
+    private int roundCount;
+    private double elapsedSeconds;
+    private int completedUnits; // stories × scale
 
     /** @param seed of the first round; each later round has the next seed */
-    Rounds(List<String> stories, long seed) {
-        this.stories = new ArrayList<>(stories);
+    Rounds(List<String> testNames, long seed) {
+        this.testNames = new ArrayList<>(testNames);
         this.seed = seed;
-        Collections.shuffle(this.stories, new Random(seed));
+        Collections.shuffle(this.testNames, new Random(seed));
     }
 
     /** A round that should fit into the time; empty if not even one test would. */
     Optional<Round> next(double secondsLeft) {
-        double seconds = Math.min(secondsLeft, LONGEST_SECONDS) - START_SECONDS;
-        int scale = Math.max(1, Math.min(1 + dealt++ % MOST_SCALE, (int) (seconds / secondsEach())));
-        int fit = Math.min(stories.size(), (int) (seconds / secondsEach() / scale));
+        double seconds = Math.min(secondsLeft, MAX_ROUND_SECONDS) - START_SECONDS;
+        int scale = Math.max(1, Math.min(1 + roundCount++ % MAX_SCALE, (int) (seconds / secondsPerTest())));
+        int fit = Math.min(testNames.size(), (int) (seconds / secondsPerTest() / scale));
         if (fit <= 0) return Optional.empty();
-        var chosen = List.copyOf(stories.subList(0, fit));
-        Collections.rotate(stories, -fit);
+        var chosen = List.copyOf(testNames.subList(0, fit));
+        Collections.rotate(testNames, -fit);
         return Optional.of(new Round(seed++, chosen, scale));
     }
 
     /** Learns from a finished round how long tests take on this machine. */
-    void took(Round round, double seconds) {
-        playedSeconds += Math.max(0, seconds - START_SECONDS);
-        played += round.stories().size() * round.scale();
+    void recordDuration(Round round, double seconds) {
+        elapsedSeconds += Math.max(0, seconds - START_SECONDS);
+        completedUnits += round.testNames().size() * round.scale();
     }
 
-    private double secondsEach() {
-        return played == 0 ? FIRST_GUESS_SECONDS : Math.max(1, playedSeconds / played);
+    private double secondsPerTest() {
+        return completedUnits == 0 ? FIRST_GUESS_SECONDS : Math.max(1, elapsedSeconds / completedUnits);
     }
 }

@@ -46,12 +46,12 @@ public final class Soak implements Callable<Integer> {
      * The part of the clusters with lost data, on disks that do not sync, in which a checker must find a broken promise. It can
      * not be all: some lost data are not needed any more, or files survive the power loss by chance.
      */
-    private static final double FOUND_OUT = 0.6;
+    private static final double MIN_DETECTION_RATE = 0.6;
 
     private static final int LOG_BYTES = 64 << 10;
-    private static final long MOST_BATCH_NANOS = 600_000_000_000L;
+    private static final long MAX_BATCH_NANOS = 600_000_000_000L;
 
-    private final SoakReport proof = new SoakReport(Path.of(""));
+    private final SoakReport report = new SoakReport(Path.of(""));
     private final Clock clock = Clock.systemUTC();
     private final FailurePrinter failures = new FailurePrinter(System.out::println);
 
@@ -90,43 +90,43 @@ public final class Soak implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         boolean ok = onlyRealProcesses || simulate();
-        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).play(secondsEach(), seed);
+        if (!onlySimulation) ok &= new RealProcesses(Path.of("")).run(secondsPerPhase(), seed);
         return ok ? 0 : 1;
     }
 
-    private double secondsEach() {
+    private double secondsPerPhase() {
         return minutes * 60 / (onlySimulation || onlyRealProcesses ? 1 : 2);
     }
 
     private boolean simulate() throws IOException {
-        if (!seesLyingDisks()) {
+        if (!detectsLyingDisks()) {
             System.out.println("soak: disks that lie went unnoticed, what follows would mean nothing");
             System.exit(3);
         }
-        if (!seesLostIdentities()) {
+        if (!detectsIgnoredIdentities()) {
             System.out.println(
                     "soak: members that go on with an empty disk went unnoticed, what follows would mean nothing");
             System.exit(3);
         }
-        boolean ok = damageALog();
+        boolean ok = checkWalCorruption();
         ok &= new RealProcesses(Path.of("")).testInFull();
         return run() && ok;
     }
 
-    private boolean seesLyingDisks() {
+    private boolean detectsLyingDisks() {
         var plans = LongStream.range(seed, seed + CONTROL_SEEDS)
                 .mapToObj(s -> plan(s).with(InjectedBug.LYING_DISKS))
                 .iterator();
-        var tally = SimulationRunner.run(plans, threads, false, failure -> {});
-        long seen = tally.lossesFoundOut();
+        var result = SimulationRunner.run(plans, threads, false, failure -> {});
+        long detected = result.runsWithDetectedLoss();
         System.out.printf(
                 "control: of %d clusters on disks that lie %d lost something, %d of these were found out%n",
-                CONTROL_SEEDS, tally.withLosses(), seen);
-        return seen >= FOUND_OUT * tally.withLosses() && seen > 0;
+                CONTROL_SEEDS, result.runsWithLostData(), detected);
+        return detected >= MIN_DETECTION_RATE * result.runsWithLostData() && detected > 0;
     }
 
     /** Without identities, an empty disk votes for a leader that lacks what the lost disk had acknowledged. */
-    private boolean seesLostIdentities() {
+    private boolean detectsIgnoredIdentities() {
         var found = LongStream.range(seed, seed + IDENTITY_SEEDS)
                 .mapToObj(s -> Plan.mixed(s, 3).with(InjectedBug.NO_IDENTITIES))
                 .filter(plan -> Simulation.run(plan).violations().stream()
@@ -136,69 +136,69 @@ public final class Soak implements Callable<Integer> {
         return found.isPresent();
     }
 
-    private boolean damageALog() throws IOException {
-        var damage = new WalCorruptionCheck(seed, LOG_BYTES);
-        var flips = damage.flips();
-        var cuts = damage.cuts();
+    private boolean checkWalCorruption() throws IOException {
+        var check = new WalCorruptionCheck(seed, LOG_BYTES);
+        var flips = check.checkBitFlips();
+        var truncations = check.checkTruncations();
         System.out.printf(
                 "log: %d bits flipped were detected, %d harmless: all was there; %d cuts%n",
-                flips.detected(), flips.harmless(), cuts.tried());
+                flips.detected(), flips.harmless(), truncations.tried());
         flips.problems().forEach(System.out::println);
-        cuts.problems().forEach(System.out::println);
-        proof.add(
+        truncations.problems().forEach(System.out::println);
+        report.add(
                 SoakReport.Environment.SIMULATED,
                 Map.of(
                         "bits flipped in logs and stores",
                         flips.detected() + flips.harmless(),
                         "logs cut",
-                        cuts.tried(),
+                        truncations.tried(),
                         SoakReport.FAILED,
-                        (long) flips.problems().size() + cuts.problems().size()),
+                        (long) flips.problems().size() + truncations.problems().size()),
                 "seed " + seed);
-        return flips.problems().isEmpty() && cuts.problems().isEmpty();
+        return flips.problems().isEmpty() && truncations.problems().isEmpty();
     }
 
     private boolean run() throws IOException {
-        long end = System.nanoTime() + (long) (secondsEach() * 1e9);
+        long end = System.nanoTime() + (long) (secondsPerPhase() * 1e9);
         boolean ok = true;
-        while (System.nanoTime() < end) ok &= batch(Math.min(end, System.nanoTime() + MOST_BATCH_NANOS));
+        while (System.nanoTime() < end) ok &= batch(Math.min(end, System.nanoTime() + MAX_BATCH_NANOS));
         return ok;
     }
 
     private boolean batch(long endNanos) throws IOException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long first = seed;
-        RunSummary tally = SimulationRunner.run(until(endNanos), threads, false, failures);
-        System.out.println(first + " to " + (seed - 1) + ": " + tally.summary((System.nanoTime() - begun) / 1e9));
-        proof.add(SoakReport.Environment.SIMULATED, counts(tally), "seeds " + first + " to " + (seed - 1));
-        return tally.failures().isEmpty();
+        RunSummary result = SimulationRunner.run(until(endNanos), threads, false, failures);
+        System.out.println(first + " to " + (seed - 1) + ": " + result.summary((System.nanoTime() - startNanos) / 1e9));
+        report.add(SoakReport.Environment.SIMULATED, counts(result), "seeds " + first + " to " + (seed - 1));
+        return result.failures().isEmpty();
     }
 
-    private static Map<String, Long> counts(RunSummary tally) {
+    private static Map<String, Long> counts(RunSummary result) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(SoakReport.RUNS, tally.seeds());
-        counts.put(SoakReport.FAILED, (long) tally.failures().size());
-        counts.put("hours", tally.virtualSeconds() / 3600);
-        counts.put("power lost", tally.powerLosses());
-        counts.put("power lost everywhere", tally.faults(Kind.POWER_LOSS_OF_ALL));
-        counts.put("bits flipped in logs and stores", tally.faults(Kind.FLIPPED_BIT));
-        counts.put("disk full", tally.faults(Kind.DISK_FULL));
-        counts.put("disk failing", tally.faults(Kind.DISK_ERRORS));
-        counts.put("disk slow", tally.faults(Kind.SLOW_DISK));
-        counts.put("clock wrong", tally.faults(Kind.CLOCK_JUMP, Kind.CLOCK_DRIFT));
+        counts.put(SoakReport.RUNS, result.seeds());
+        counts.put(SoakReport.FAILED, (long) result.failures().size());
+        counts.put("hours", result.virtualSeconds() / 3600);
+        counts.put("power lost", result.powerLosses());
+        counts.put("power lost everywhere", result.faults(Kind.POWER_LOSS_OF_ALL));
+        counts.put("bits flipped in logs and stores", result.faults(Kind.FLIPPED_BIT));
+        counts.put("disk full", result.faults(Kind.DISK_FULL));
+        counts.put("disk failing", result.faults(Kind.DISK_ERRORS));
+        counts.put("disk slow", result.faults(Kind.SLOW_DISK));
+        counts.put("clock wrong", result.faults(Kind.CLOCK_JUMP, Kind.CLOCK_DRIFT));
         counts.put(
                 "network cut",
-                tally.faults(
+                result.faults(
                         Kind.ISOLATE,
                         Kind.ISOLATE_INBOUND,
                         Kind.ISOLATE_OUTBOUND,
-                        Kind.CUT_PAIR,
+                        Kind.DISCONNECT_PAIR,
                         Kind.SPLIT,
                         Kind.SPLIT_ONE_WAY,
                         Kind.RING));
-        counts.put("packets lost or late", tally.faults(Kind.LOSSY, Kind.SLOW_NET));
-        counts.put("paused", tally.faults(Kind.PAUSE));
-        counts.put("leadership moved", tally.faults(Kind.MOVE_LEADER));
+        counts.put("packets lost or late", result.faults(Kind.LOSSY, Kind.SLOW_NET));
+        counts.put("paused", result.faults(Kind.PAUSE));
+        counts.put("leadership moved", result.faults(Kind.MOVE_LEADER));
         return counts;
     }
 

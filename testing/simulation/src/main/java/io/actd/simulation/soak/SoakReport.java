@@ -51,33 +51,33 @@ final class SoakReport {
      * @param seeds the seeds of the run, as text
      */
     void add(Environment environment, Map<String, Long> counts, String seeds) throws IOException {
-        var left = new LinkedHashMap<>(counts);
+        var remaining = new LinkedHashMap<>(counts);
         List<String> lines = new ArrayList<>();
         int end = 0;
         for (var line : Files.readAllLines(page)) {
             var row = ROW.matcher(line);
             if (row.matches()) {
-                var more = left.remove(row.group(1));
+                var increment = remaining.remove(row.group(1));
                 lines.add(row(
                         row.group(1),
-                        number(row, environment, Environment.SIMULATED, more),
-                        number(row, environment, Environment.REAL_PROCESSES, more)));
+                        number(row, environment, Environment.SIMULATED, increment),
+                        number(row, environment, Environment.REAL_PROCESSES, increment)));
                 end = lines.size();
             } else {
                 lines.add(line.startsWith(LAST) ? LAST + run(seeds) : line);
             }
         }
-        for (var row : left.entrySet()) {
+        for (var row : remaining.entrySet()) {
             boolean simulated = environment == Environment.SIMULATED;
             lines.add(end++, row(row.getKey(), simulated ? row.getValue() : 0, simulated ? 0 : row.getValue()));
         }
         Files.write(page, lines);
     }
 
-    private static long number(Matcher row, Environment environment, Environment of, @Nullable Long more) {
+    private static long number(Matcher row, Environment environment, Environment of, @Nullable Long increment) {
         var digits = row.group(of.column).replace(" ", "");
         long before = digits.isEmpty() ? 0 : Long.parseLong(digits);
-        return before + (environment == of && more != null ? more : 0);
+        return before + (environment == of && increment != null ? increment : 0);
     }
 
     private static String row(String what, long simulated, long real) {

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** Calls the checker directly with the batches and messages of members 1 and 2. */
 class LogInvariantsTest {
-    private final List<String> broken = new ArrayList<>();
-    private final LogInvariants promises =
-            new LogInvariants(what -> broken.add(what.substring(0, what.indexOf(' ')))); // only the rule
+    private final List<String> violations = new ArrayList<>();
+    private final LogInvariants invariants =
+            new LogInvariants(what -> violations.add(what.substring(0, what.indexOf(' ')))); // only the rule
 
     private static Entry entry(long term, long index, String content) {
         var payload = Payload.of(content.getBytes(StandardCharsets.UTF_8));
@@ -41,271 +41,271 @@ class LogInvariantsTest {
     }
 
     private static WalBatch installed(long term, long index) {
-        var mark = new SnapshotMetadata(index, term, Membership.EMPTY);
-        return new WalBatch(List.of(), new HardState(term, 0, index), mark, true);
+        var snapshot = new SnapshotMetadata(index, term, Membership.EMPTY);
+        return new WalBatch(List.of(), new HardState(term, 0, index), snapshot, true);
     }
 
-    private void starts(long member, WalBatch... found) {
-        promises.starts(member);
-        for (var batch : found) promises.reader(member).recovers(batch);
+    private void start(long member, WalBatch... recovered) {
+        invariants.onStart(member);
+        for (var batch : recovered) invariants.listener(member).onRecovered(batch);
     }
 
-    private void writes(long member, WalBatch... batches) {
-        for (var batch : batches) promises.reader(member).writes(batch);
+    private void write(long member, WalBatch... batches) {
+        for (var batch : batches) invariants.listener(member).onWrite(batch);
     }
 
-    private void acknowledges(long member, long term, long matchIndex) {
-        promises.acknowledged(new AppendEntriesResponse(member, 9, term, matchIndex, false, EntryId.ZERO));
+    private void acknowledge(long member, long term, long matchIndex) {
+        invariants.onAcknowledged(new AppendEntriesResponse(member, 9, term, matchIndex, false, EntryId.ZERO));
     }
 
     // ---- what is written
 
     @Test
-    void termVoteAndCommitIndex_neverGoBack() {
+    void hardStateRegresses_isReported() {
         long member = 20;
         for (var next : List.of(state(2, 1, 4), state(3, 0, 4), state(3, 1, 3), state(4, 1, 3))) {
-            broken.clear();
+            violations.clear();
             member++;
-            starts(member);
-            writes(member, entries(1, 1, 4), state(3, 1, 4), next);
-            assertEquals(List.of("HARD_STATE_MONOTONIC"), broken, next.toString());
+            start(member);
+            write(member, entries(1, 1, 4), state(3, 1, 4), next);
+            assertEquals(List.of("HARD_STATE_MONOTONIC"), violations, next.toString());
         }
     }
 
     @Test
-    void commitIndexOfAnInstalledStore_neverGoesBack() {
-        starts(1);
-        writes(1, entries(1, 1, 4), installed(2, 9), state(3, 0, 4));
-        assertEquals(List.of("HARD_STATE_MONOTONIC"), broken);
+    void commitIndexRegressesAfterSnapshot_isReported() {
+        start(1);
+        write(1, entries(1, 1, 4), installed(2, 9), state(3, 0, 4));
+        assertEquals(List.of("HARD_STATE_MONOTONIC"), violations);
     }
 
     // ---- what a restart keeps
 
     @Test
-    void restartWithAllThatWasWritten_isRight() {
-        starts(1);
-        writes(1, entries(1, 1, 5), state(2, 2, 4));
-        starts(1, state(2, 2, 4), entries(1, 1, 5));
-        writes(1, entries(2, 6, 6));
-        assertEquals(List.of(), broken);
+    void restartWithCompleteLog_isAccepted() {
+        start(1);
+        write(1, entries(1, 1, 5), state(2, 2, 4));
+        start(1, state(2, 2, 4), entries(1, 1, 5));
+        write(1, entries(2, 6, 6));
+        assertEquals(List.of(), violations);
     }
 
     @Test
-    void batchUnderWay_mayBeLostOrTorn() {
-        for (var found : List.of(entries(1, 1, 5), entries(1, 1, 7), entries(1, 1, 9))) {
-            long member = found.entries().size();
-            starts(member);
-            writes(member, entries(1, 1, 5), entries(1, 6, 9));
-            starts(member, found);
-            writes(member, state(2, 2, 4));
-            assertEquals(List.of(), broken);
+    void inFlightBatch_mayBeLostOrTorn() {
+        for (var recovered : List.of(entries(1, 1, 5), entries(1, 1, 7), entries(1, 1, 9))) {
+            long member = recovered.entries().size();
+            start(member);
+            write(member, entries(1, 1, 5), entries(1, 6, 9));
+            start(member, recovered);
+            write(member, state(2, 2, 4));
+            assertEquals(List.of(), violations);
         }
     }
 
     @Test
-    void entryBeforeTheBatchUnderWay_isNotLost() {
-        starts(1);
-        writes(1, entries(1, 1, 5), entries(1, 6, 9));
-        starts(1, entries(1, 1, 4));
-        writes(1, state(2, 2, 4));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void entryBeforeInFlightBatchLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(1, 6, 9));
+        start(1, entries(1, 1, 4));
+        write(1, state(2, 2, 4));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void wholeLog_isNotLost() {
-        starts(1);
-        writes(1, entries(1, 1, 5), entries(1, 6, 9));
-        starts(1);
-        writes(1, state(2, 2, 0));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void wholeLogLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(1, 6, 9));
+        start(1);
+        write(1, state(2, 2, 0));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void replacedEntry_doesNotComeBack() {
-        starts(1);
-        writes(1, entries(1, 1, 5), entries(2, 4, 4), state(2, 1, 3));
-        starts(1, state(2, 1, 3), entries(1, 1, 5));
-        writes(1, state(3, 1, 3));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void replacedEntryReappears_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(2, 4, 4), state(2, 1, 3));
+        start(1, state(2, 1, 3), entries(1, 1, 5));
+        write(1, state(3, 1, 3));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void termVoteAndCommitIndex_areNotLost() {
+    void hardStateLost_isReported() {
         long member = 10;
-        for (var found : List.of(state(2, 2, 4), state(3, 2, 4), state(3, 0, 4), state(3, 1, 3))) {
-            broken.clear();
+        for (var recovered : List.of(state(2, 2, 4), state(3, 2, 4), state(3, 0, 4), state(3, 1, 3))) {
+            violations.clear();
             member++;
-            starts(member);
-            writes(member, state(3, 1, 4), entries(3, 1, 1));
-            starts(member, found);
-            writes(member, state(4, 1, 4));
-            assertEquals(List.of("LOG_KEPT"), broken, found.toString());
+            start(member);
+            write(member, state(3, 1, 4), entries(3, 1, 1));
+            start(member, recovered);
+            write(member, state(4, 1, 4));
+            assertEquals(List.of("LOG_KEPT"), violations, recovered.toString());
         }
     }
 
     @Test
-    void acknowledgedEntry_isNotLost() {
-        starts(1);
-        writes(1, entries(1, 1, 5));
-        acknowledges(1, 1, 5);
-        starts(1, entries(1, 1, 4));
-        writes(1, state(2, 2, 4));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void acknowledgedEntryLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5));
+        acknowledge(1, 1, 5);
+        start(1, entries(1, 1, 4));
+        write(1, state(2, 2, 4));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     /** A whole batch is synced together. */
     @Test
-    void batchOfAnAcknowledgedEntry_isNotLost() {
-        starts(1);
-        writes(1, entries(1, 1, 5), entries(1, 6, 9));
-        acknowledges(1, 1, 6);
-        starts(1, entries(1, 1, 5));
-        writes(1, state(2, 2, 4));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void batchOfAcknowledgedEntryLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(1, 6, 9));
+        acknowledge(1, 1, 6);
+        start(1, entries(1, 1, 5));
+        write(1, state(2, 2, 4));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void acknowledgementOfAnEarlierTerm_saysNothingOfWhatReplacesIt() {
-        starts(1);
-        writes(1, entries(1, 1, 6), entries(2, 6, 9));
-        acknowledges(1, 1, 6);
-        starts(1, entries(1, 1, 6));
-        writes(1, state(2, 2, 4));
-        assertEquals(List.of(), broken);
+    void acknowledgementOfEarlierTerm_doesNotMakeReplacementDurable() {
+        start(1);
+        write(1, entries(1, 1, 6), entries(2, 6, 9));
+        acknowledge(1, 1, 6);
+        start(1, entries(1, 1, 6));
+        write(1, state(2, 2, 4));
+        assertEquals(List.of(), violations);
     }
 
     @Test
-    void voteOthersKnowOf_isNotLost() {
-        starts(1);
-        writes(1, state(2, 0, 4), state(2, 3, 4));
-        promises.voted(1, 2, 3);
-        starts(1, state(2, 0, 4));
-        writes(1, state(3, 1, 4));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void sentVoteLost_isReported() {
+        start(1);
+        write(1, state(2, 0, 4), state(2, 3, 4));
+        invariants.onVote(1, 2, 3);
+        start(1, state(2, 0, 4));
+        write(1, state(3, 1, 4));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void voteThatIsDurable_saysNothingOfWhatIsUnderWay() {
-        starts(1);
-        writes(1, state(2, 3, 4), state(2, 3, 5));
-        promises.voted(1, 2, 3);
-        starts(1, state(2, 3, 4));
-        writes(1, state(3, 1, 4));
-        assertEquals(List.of(), broken);
+    void alreadyDurableVote_doesNotMakeInFlightBatchDurable() {
+        start(1);
+        write(1, state(2, 3, 4), state(2, 3, 5));
+        invariants.onVote(1, 2, 3);
+        start(1, state(2, 3, 4));
+        write(1, state(3, 1, 4));
+        assertEquals(List.of(), violations);
     }
 
     @Test
-    void logThatRestartedBehindAnInstalledStore_stays() {
-        starts(1);
-        writes(1, entries(1, 1, 3), installed(2, 20), entries(2, 21, 22));
-        starts(1, installed(2, 20), entries(2, 21, 22));
-        writes(1, state(2, 1, 21));
-        assertEquals(List.of(), broken);
-        starts(1, state(2, 1, 21), entries(1, 1, 3));
-        writes(1, state(2, 1, 22));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void installedSnapshotLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 3), installed(2, 20), entries(2, 21, 22));
+        start(1, installed(2, 20), entries(2, 21, 22));
+        write(1, state(2, 1, 21));
+        assertEquals(List.of(), violations);
+        start(1, state(2, 1, 21), entries(1, 1, 3));
+        write(1, state(2, 1, 22));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void installedStore_whoseMarkWasUnderWay_mayCountOrNot() {
-        for (var found : List.of(entries(1, 1, 3), installed(2, 20))) {
-            long member = found.entries().size();
-            starts(member);
-            writes(member, entries(1, 1, 3), installed(2, 20));
-            starts(member, found);
-            writes(member, state(2, 2, 20));
-            assertEquals(List.of(), broken);
+    void inFlightSnapshotRecord_mayBeLostOrKept() {
+        for (var recovered : List.of(entries(1, 1, 3), installed(2, 20))) {
+            long member = recovered.entries().size();
+            start(member);
+            write(member, entries(1, 1, 3), installed(2, 20));
+            start(member, recovered);
+            write(member, state(2, 2, 20));
+            assertEquals(List.of(), violations);
         }
     }
 
     @Test
-    void acknowledgementOfWhatWasNeverWritten_isSeen() {
-        starts(1);
-        writes(1, entries(1, 1, 5));
-        acknowledges(1, 1, 6);
-        assertEquals(List.of("DURABLE_BEFORE_SENT"), broken);
+    void unwrittenEntryAcknowledged_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5));
+        acknowledge(1, 1, 6);
+        assertEquals(List.of("DURABLE_BEFORE_SENT"), violations);
     }
 
     @Test
-    void applyingWhatWasNeverWritten_isSeen() {
-        starts(1);
-        writes(1, entries(1, 1, 5));
-        promises.applied(1, 1, new EntryId(1, 5));
-        assertEquals(List.of(), broken);
-        promises.applied(1, 1, new EntryId(1, 6));
-        assertEquals(List.of("WRITTEN_BEFORE_APPLIED"), broken);
+    void unwrittenEntryApplied_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5));
+        invariants.onApplied(1, 1, new EntryId(1, 5));
+        assertEquals(List.of(), violations);
+        invariants.onApplied(1, 1, new EntryId(1, 6));
+        assertEquals(List.of("WRITTEN_BEFORE_APPLIED"), violations);
     }
 
     /** D2: no entry is applied and answered before its batch is synced. */
     @Test
-    void entryThatWasApplied_isNotLost() {
-        starts(1);
-        writes(1, entries(1, 1, 5), entries(1, 6, 9));
-        promises.applied(1, 1, new EntryId(1, 9));
-        starts(1, entries(1, 1, 5));
-        writes(1, state(2, 2, 4));
-        assertEquals(List.of("LOG_KEPT"), broken);
+    void appliedEntryLost_isReported() {
+        start(1);
+        write(1, entries(1, 1, 5), entries(1, 6, 9));
+        invariants.onApplied(1, 1, new EntryId(1, 9));
+        start(1, entries(1, 1, 5));
+        write(1, state(2, 2, 4));
+        assertEquals(List.of("LOG_KEPT"), violations);
     }
 
     @Test
-    void acknowledgement_saysNothingOfAStateUnderWay() {
-        starts(1);
-        writes(1, entries(1, 1, 5), state(1, 0, 3), state(1, 0, 4));
-        acknowledges(1, 1, 5);
-        starts(1, entries(1, 1, 5), state(1, 0, 3));
-        writes(1, state(2, 2, 3));
-        assertEquals(List.of(), broken);
+    void acknowledgement_doesNotMakeInFlightHardStateDurable() {
+        start(1);
+        write(1, entries(1, 1, 5), state(1, 0, 3), state(1, 0, 4));
+        acknowledge(1, 1, 5);
+        start(1, entries(1, 1, 5), state(1, 0, 3));
+        write(1, state(2, 2, 3));
+        assertEquals(List.of(), violations);
     }
 
     // ---- what members have in common
 
     @Test
-    void oneIdForTwoEntries_isSeen() {
-        writes(1, entries(1, 1, 3));
-        writes(2, entries(1, 1, 2));
-        assertEquals(List.of(), broken);
-        writes(2, new WalBatch(List.of(entry(1, 3, "other")), null, null, true));
-        assertEquals(List.of("LOG_MATCHING"), broken);
+    void twoEntriesWithSameId_violateLogMatching() {
+        write(1, entries(1, 1, 3));
+        write(2, entries(1, 1, 2));
+        assertEquals(List.of(), violations);
+        write(2, new WalBatch(List.of(entry(1, 3, "other")), null, null, true));
+        assertEquals(List.of("LOG_MATCHING"), violations);
     }
 
     @Test
-    void oneEntryBehindTwoOthers_isSeen() {
-        writes(1, entries(1, 1, 3), entries(3, 4, 4));
-        promises.sent(
+    void entryWithTwoPredecessors_violatesLogMatching() {
+        write(1, entries(1, 1, 3), entries(3, 4, 4));
+        invariants.onSent(
                 new AppendEntries(9, 2, 3, new EntryId(1, 3), entries(3, 4, 4).entries(), 0));
-        assertEquals(List.of(), broken);
-        promises.sent(
+        assertEquals(List.of(), violations);
+        invariants.onSent(
                 new AppendEntries(9, 2, 3, new EntryId(2, 3), entries(3, 4, 4).entries(), 0));
-        assertEquals(List.of("LOG_MATCHING"), broken);
+        assertEquals(List.of("LOG_MATCHING"), violations);
     }
 
     @Test
-    void leaderWithAllThatWasCommittedBefore_isRight() {
-        writes(1, entries(1, 1, 3));
-        promises.applied(1, 1, new EntryId(1, 3));
-        writes(1, entries(2, 4, 4));
-        promises.applied(1, 2, new EntryId(2, 4));
-        writes(2, entries(1, 1, 3), entries(2, 4, 4));
-        assertEquals(List.of(), broken);
+    void leaderWithAllCommittedEntries_isAccepted() {
+        write(1, entries(1, 1, 3));
+        invariants.onApplied(1, 1, new EntryId(1, 3));
+        write(1, entries(2, 4, 4));
+        invariants.onApplied(1, 2, new EntryId(2, 4));
+        write(2, entries(1, 1, 3), entries(2, 4, 4));
+        assertEquals(List.of(), violations);
     }
 
     @Test
-    void leaderWhoseLogIsTooShort_orHasAnotherEntry_isSeen() {
-        writes(1, entries(1, 1, 3));
-        writes(2, entries(1, 1, 2));
-        promises.applied(1, 1, new EntryId(1, 3));
-        writes(2, entries(2, 3, 3));
-        assertEquals(List.of("LEADER_COMPLETENESS"), broken);
-        promises.applied(1, 2, new EntryId(1, 3));
-        writes(2, entries(3, 4, 4));
-        assertEquals(List.of("LEADER_COMPLETENESS", "LEADER_COMPLETENESS", "LEADER_COMPLETENESS"), broken);
+    void leaderMissingCommittedEntry_violatesLeaderCompleteness() {
+        write(1, entries(1, 1, 3));
+        write(2, entries(1, 1, 2));
+        invariants.onApplied(1, 1, new EntryId(1, 3));
+        write(2, entries(2, 3, 3));
+        assertEquals(List.of("LEADER_COMPLETENESS"), violations);
+        invariants.onApplied(1, 2, new EntryId(1, 3));
+        write(2, entries(3, 4, 4));
+        assertEquals(List.of("LEADER_COMPLETENESS", "LEADER_COMPLETENESS", "LEADER_COMPLETENESS"), violations);
     }
 
     @Test
-    void leaderThatHasTheStoreInstead_isRight() {
-        writes(1, installed(1, 20));
-        promises.applied(1, 1, new EntryId(1, 20));
-        writes(1, entries(2, 21, 21));
-        assertEquals(List.of(), broken);
+    void leaderWithSnapshotInsteadOfEntries_isAccepted() {
+        write(1, installed(1, 20));
+        invariants.onApplied(1, 1, new EntryId(1, 20));
+        write(1, entries(2, 21, 21));
+        assertEquals(List.of(), violations);
     }
 }

@@ -12,24 +12,24 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks more than a thousand groups with one flaw each, and as many without a flaw. */
 class RaftInvariantsTest {
     private static final int SEEDS = 200;
-    private static final int MINIMUM_OF_A_KIND = 100;
+    private static final int MIN_RUNS_PER_FLAW = 100;
 
     @Test
-    void groupThatKeepsItsPromises_isAccepted() {
+    void correctGroup_isAccepted() {
         for (long seed = 0; seed < SEEDS * Flaw.values().length; seed++)
             assertEquals(List.of(), SimulatedGroup.correct(seed).rules(), "seed " + seed);
     }
 
     @ParameterizedTest
     @EnumSource
-    void flaw_isCaughtByTheNameOfItsPromise(Flaw flaw) {
-        int wrong = 0;
+    void flawedGroup_violatesExpectedInvariant(Flaw flaw) {
+        int flawedRuns = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
-            var judged = SimulatedGroup.flawed(seed, flaw);
-            if (!judged.flawed()) continue;
-            wrong++;
-            assertTrue(judged.rules().contains(flaw.rule()), flaw + " of seed " + seed + ": " + judged.rules());
+            var result = SimulatedGroup.flawed(seed, flaw);
+            if (!result.flawed()) continue;
+            flawedRuns++;
+            assertTrue(result.rules().contains(flaw.rule()), flaw + " of seed " + seed + ": " + result.rules());
         }
-        assertTrue(wrong >= MINIMUM_OF_A_KIND, flaw + " made only " + wrong);
+        assertTrue(flawedRuns >= MIN_RUNS_PER_FLAW, flaw + " made only " + flawedRuns);
     }
 }

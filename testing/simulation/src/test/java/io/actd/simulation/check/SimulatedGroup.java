@@ -25,19 +25,19 @@ final class SimulatedGroup {
         SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER("ELECTION_SAFETY"),
         VOTES_TWICE("ONE_VOTE_PER_TERM"),
         GOES_BACK_TO_AN_OLD_TERM("TERM_MONOTONIC"),
-        SAYS_AN_OLDER_TERM("STATUS_MONOTONIC"),
-        SAYS_LESS_IS_COMMITTED("COMMIT_MONOTONIC"),
+        REPORTS_OLDER_TERM("STATUS_MONOTONIC"),
+        REPORTS_LOWER_COMMIT_INDEX("COMMIT_MONOTONIC"),
         SERVES_AN_OLDER_STATE("APPLIED_MONOTONIC"),
-        WRITES_SOMETHING_ELSE("LOG_MATCHING"),
-        SENDS_BEHIND_SOMETHING_ELSE("LOG_MATCHING"),
+        WRITES_WRONG_PAYLOAD("LOG_MATCHING"),
+        SENDS_WRONG_PREVIOUS_ENTRY("LOG_MATCHING"),
         LOSES_AN_ENTRY("LOG_KEPT"),
         LOSES_AN_ACKNOWLEDGED_ENTRY("LOG_KEPT"),
         LOSES_ITS_LOG("LOG_KEPT"),
         LOSES_ITS_TERM("LOG_KEPT"),
         LOSES_ITS_VOTE("LOG_KEPT"),
-        ACKNOWLEDGES_WHAT_IT_HAS_NOT("DURABLE_BEFORE_SENT"),
-        APPLIES_WHAT_IT_HAS_NOT("WRITTEN_BEFORE_APPLIED"),
-        LEADS_WITHOUT_WHAT_WAS_COMMITTED("LEADER_COMPLETENESS");
+        ACKNOWLEDGES_UNWRITTEN_ENTRY("DURABLE_BEFORE_SENT"),
+        APPLIES_UNWRITTEN_ENTRY("WRITTEN_BEFORE_APPLIED"),
+        LEADS_WITHOUT_COMMITTED_ENTRY("LEADER_COMPLETENESS");
 
         private final String rule;
 
@@ -79,7 +79,7 @@ final class SimulatedGroup {
     private static final int STEPS = 120;
 
     private final SplittableRandom random;
-    private final RaftInvariants promises;
+    private final RaftInvariants invariants;
     private final @Nullable Flaw flaw;
     private final int flawFrom;
     private final List<String> rules = new ArrayList<>();
@@ -93,7 +93,7 @@ final class SimulatedGroup {
         this.random = new SplittableRandom(seed);
         this.flaw = flaw;
         this.flawFrom = random.nextInt(STEPS / 2);
-        this.promises =
+        this.invariants =
                 new RaftInvariants(List.of(), leader -> {}, what -> rules.add(what.substring(0, what.indexOf(' '))));
     }
 
@@ -103,18 +103,18 @@ final class SimulatedGroup {
      * @param flawed whether the flaw occurred
      * @param rules the promises that the checker reports as broken
      */
-    record Judged(boolean flawed, List<String> rules) {}
+    record Result(boolean flawed, List<String> rules) {}
 
-    static Judged correct(long seed) {
+    static Result correct(long seed) {
         return new SimulatedGroup(seed, null).run();
     }
 
-    static Judged flawed(long seed, Flaw flaw) {
+    static Result flawed(long seed, Flaw flaw) {
         return new SimulatedGroup(seed, flaw).run();
     }
 
-    private Judged run() {
-        members.forEach(member -> promises.starts(member.id));
+    private Result run() {
+        members.forEach(member -> invariants.onStart(member.id));
         for (step = 0; step < STEPS && !flawed; step++) {
             var member = members.get(random.nextInt(members.size()));
             switch (random.nextInt(8)) {
@@ -124,11 +124,11 @@ final class SimulatedGroup {
                 default -> replicate(member);
             }
         }
-        return new Judged(flawed, List.copyOf(rules));
+        return new Result(flawed, List.copyOf(rules));
     }
 
     /** True once: if this is the chosen flaw, and enough steps have passed. */
-    private boolean now(Flaw which) {
+    private boolean injectOnce(Flaw which) {
         if (flaw != which || flawed || step < flawFrom) return false;
         flawed = true;
         return true;
@@ -142,22 +142,22 @@ final class SimulatedGroup {
                         .count()
                 >= 2;
         boolean behind = committed() > candidate.log.size();
-        if (!upToDate && !(behind && now(Flaw.LEADS_WITHOUT_WHAT_WAS_COMMITTED))) return;
+        if (!upToDate && !(behind && injectOnce(Flaw.LEADS_WITHOUT_COMMITTED_ENTRY))) return;
         long term = members.stream().mapToLong(member -> member.term).max().orElseThrow() + 1;
         vote(candidate, term, candidate.id);
-        promises.sent(raft(new Message.RequestVote(candidate.id, 0, term, candidate.last(), false, false)));
+        invariants.onSent(raft(new Message.RequestVote(candidate.id, 0, term, candidate.last(), false, false)));
         for (var other : members) {
             if (other == candidate) continue;
             vote(other, term, candidate.id);
             grant(other, term, candidate.id);
-            if (now(Flaw.VOTES_TWICE)) grant(other, term, other.id);
+            if (injectOnce(Flaw.VOTES_TWICE)) grant(other, term, other.id);
         }
         leader = candidate;
         append(candidate, new Entry(term, candidate.log.size() + 1, Entry.Type.NORMAL, Payload.EMPTY));
-        look(candidate);
+        reportStatus(candidate);
         var rival = members.get((int) (candidate.id % members.size()));
-        if (rival.serves && candidate.serves && now(Flaw.LEADS_A_TERM_OF_ANOTHER))
-            saw(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex), rival.commitIndex);
+        if (rival.serves && candidate.serves && injectOnce(Flaw.LEADS_A_TERM_OF_ANOTHER))
+            report(rival, new RaftStatus(RoleName.LEADER, rival.id, term, rival.commitIndex), rival.commitIndex);
     }
 
     /** The highest index that any member has served. */
@@ -168,11 +168,11 @@ final class SimulatedGroup {
     private void vote(Member member, long term, long candidate) {
         member.term = term;
         member.votedFor = candidate;
-        promises.log(member.id).writes(new WalBatch(List.of(), member.hardState(), null, true));
+        invariants.walListener(member.id).onWrite(new WalBatch(List.of(), member.hardState(), null, true));
     }
 
     private void grant(Member member, long term, long candidate) {
-        promises.sent(raft(new Message.RequestVoteResponse(member.id, candidate, term, false, true)));
+        invariants.onSent(raft(new Message.RequestVoteResponse(member.id, candidate, term, false, true)));
     }
 
     // ---- the log
@@ -186,7 +186,7 @@ final class SimulatedGroup {
 
     private void append(Member member, Entry entry) {
         var more = List.of(entry);
-        promises.log(member.id).writes(new WalBatch(more, null, null, true));
+        invariants.walListener(member.id).onWrite(new WalBatch(more, null, null, true));
         member.log.add(entry);
     }
 
@@ -201,20 +201,21 @@ final class SimulatedGroup {
         if (flawed) return;
         long match = end;
         if (match > from.commitIndex && from.at(match).term() == from.term) from.commitIndex = match;
-        look(from);
+        reportStatus(from);
         to.commitIndex = Math.max(to.commitIndex, Math.min(match, from.commitIndex));
-        look(to);
+        reportStatus(to);
     }
 
     private void send(Member from, Member to, int same, List<Entry> entries) {
         var previous = from.at(same);
-        if (!entries.isEmpty() && now(Flaw.SENDS_BEHIND_SOMETHING_ELSE))
+        if (!entries.isEmpty() && injectOnce(Flaw.SENDS_WRONG_PREVIOUS_ENTRY))
             previous = new EntryId(previous.term() + 1, previous.index());
-        promises.sent(raft(new Message.AppendEntries(from.id, to.id, from.term, previous, entries, from.commitIndex)));
-        if (now(Flaw.SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER))
-            promises.sent(raft(new Message.Heartbeat(to.id, from.id, from.term, 0, 0)));
+        invariants.onSent(
+                raft(new Message.AppendEntries(from.id, to.id, from.term, previous, entries, from.commitIndex)));
+        if (injectOnce(Flaw.SENDS_AS_LEADER_IN_A_TERM_OF_ANOTHER))
+            invariants.onSent(raft(new Message.Heartbeat(to.id, from.id, from.term, 0, 0)));
         var written = new ArrayList<>(entries);
-        if (!entries.isEmpty() && now(Flaw.WRITES_SOMETHING_ELSE)) {
+        if (!entries.isEmpty() && injectOnce(Flaw.WRITES_WRONG_PAYLOAD)) {
             var last = written.removeLast();
             written.add(new Entry(last.term(), last.index(), last.type(), Payload.of(new byte[] {1, 2, 3})));
         }
@@ -222,18 +223,19 @@ final class SimulatedGroup {
         if (!written.isEmpty()) {
             to.log.subList(same, to.log.size()).clear();
             to.log.addAll(written);
-            promises.log(to.id).writes(new WalBatch(written, null, null, true));
+            invariants.walListener(to.id).onWrite(new WalBatch(written, null, null, true));
         }
-        long more = now(Flaw.ACKNOWLEDGES_WHAT_IT_HAS_NOT) ? to.log.size() + 1 : same + entries.size();
+        long more = injectOnce(Flaw.ACKNOWLEDGES_UNWRITTEN_ENTRY) ? to.log.size() + 1 : same + entries.size();
         acknowledge(to, more);
-        if (!written.isEmpty() && now(Flaw.LOSES_AN_ACKNOWLEDGED_ENTRY)) {
+        if (!written.isEmpty() && injectOnce(Flaw.LOSES_AN_ACKNOWLEDGED_ENTRY)) {
             to.log.removeLast();
-            begin(to, to.hardState());
+            recover(to, to.hardState());
         }
     }
 
     private void acknowledge(Member member, long match) {
-        promises.sent(raft(new Message.AppendEntriesResponse(member.id, 0, member.term, match, false, EntryId.ZERO)));
+        invariants.onSent(
+                raft(new Message.AppendEntriesResponse(member.id, 0, member.term, match, false, EntryId.ZERO)));
     }
 
     // ---- lives
@@ -242,45 +244,51 @@ final class SimulatedGroup {
         if (member == leader) leader = null;
         long before = member.term;
         var state = member.hardState();
-        if (!member.log.isEmpty() && now(Flaw.LOSES_ITS_LOG)) member.log.clear();
+        if (!member.log.isEmpty() && injectOnce(Flaw.LOSES_ITS_LOG)) member.log.clear();
         // the last batch counts as not yet durable, so the state is written twice
-        promises.log(member.id).writes(new WalBatch(List.of(), state, null, true));
-        promises.log(member.id).writes(new WalBatch(List.of(), state, null, true));
-        if (!member.log.isEmpty() && now(Flaw.LOSES_AN_ENTRY)) member.log.removeLast();
-        if (state.currentTerm() > 1 && now(Flaw.LOSES_ITS_TERM))
+        invariants.walListener(member.id).onWrite(new WalBatch(List.of(), state, null, true));
+        invariants.walListener(member.id).onWrite(new WalBatch(List.of(), state, null, true));
+        if (!member.log.isEmpty() && injectOnce(Flaw.LOSES_AN_ENTRY)) member.log.removeLast();
+        if (state.currentTerm() > 1 && injectOnce(Flaw.LOSES_ITS_TERM))
             state = new HardState(state.currentTerm() - 1, state.votedFor(), 0);
-        if (state.votedFor() != 0 && now(Flaw.LOSES_ITS_VOTE)) state = new HardState(state.currentTerm(), 0, 0);
-        begin(member, state);
-        if (before > 1 && now(Flaw.GOES_BACK_TO_AN_OLD_TERM))
-            promises.sent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false)));
-        if (member.servedIndex > 1 && now(Flaw.SERVES_AN_OLDER_STATE))
-            saw(member, status(member), member.servedIndex - 1);
+        if (state.votedFor() != 0 && injectOnce(Flaw.LOSES_ITS_VOTE)) state = new HardState(state.currentTerm(), 0, 0);
+        recover(member, state);
+        if (before > 1 && injectOnce(Flaw.GOES_BACK_TO_AN_OLD_TERM))
+            invariants.onSent(raft(new Message.RequestVoteResponse(member.id, 0, 0, false, false)));
+        if (member.servedIndex > 1 && injectOnce(Flaw.SERVES_AN_OLDER_STATE))
+            report(member, status(member), member.servedIndex - 1);
     }
 
-    private void begin(Member member, HardState found) {
-        promises.gone(name(member));
-        promises.starts(member.id);
-        var log = promises.log(member.id);
-        log.recovers(new WalBatch(List.of(), found, null, true));
-        if (!member.log.isEmpty()) log.recovers(new WalBatch(List.copyOf(member.log), null, null, true));
-        log.writes(new WalBatch(List.of(), member.hardState(), null, true));
+    private void recover(Member member, HardState recovered) {
+        invariants.onNotServing(name(member));
+        invariants.onStart(member.id);
+        var log = invariants.walListener(member.id);
+        log.onRecovered(new WalBatch(List.of(), recovered, null, true));
+        if (!member.log.isEmpty()) log.onRecovered(new WalBatch(List.copyOf(member.log), null, null, true));
+        log.onWrite(new WalBatch(List.of(), member.hardState(), null, true));
         member.serves = false;
     }
 
     /** The member serves once it has applied all that it had served before its restart. */
-    private void look(Member member) {
+    private void reportStatus(Member member) {
         if (member.commitIndex == 0 || member.commitIndex < member.servedIndex) return;
         member.serves = true;
         member.servedIndex = member.commitIndex;
-        saw(member, status(member), member.commitIndex);
-        if (member.term > 1 && now(Flaw.SAYS_AN_OLDER_TERM))
-            saw(member, new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex), member.commitIndex);
-        if (now(Flaw.APPLIES_WHAT_IT_HAS_NOT)) {
+        report(member, status(member), member.commitIndex);
+        if (member.term > 1 && injectOnce(Flaw.REPORTS_OLDER_TERM))
+            report(
+                    member,
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term - 1, member.commitIndex),
+                    member.commitIndex);
+        if (injectOnce(Flaw.APPLIES_UNWRITTEN_ENTRY)) {
             var status = new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.log.size() + 1);
-            promises.saw(name(member), member.id, status, status.commitIndex(), () -> member.term);
+            invariants.onStatus(name(member), member.id, status, status.commitIndex(), () -> member.term);
         }
-        if (now(Flaw.SAYS_LESS_IS_COMMITTED))
-            saw(member, new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1), member.commitIndex);
+        if (injectOnce(Flaw.REPORTS_LOWER_COMMIT_INDEX))
+            report(
+                    member,
+                    new RaftStatus(RoleName.FOLLOWER, 0, member.term, member.commitIndex - 1),
+                    member.commitIndex);
     }
 
     private RaftStatus status(Member member) {
@@ -289,8 +297,8 @@ final class SimulatedGroup {
                 leads ? RoleName.LEADER : RoleName.FOLLOWER, leads ? member.id : 0, member.term, member.commitIndex);
     }
 
-    private void saw(Member member, RaftStatus status, long applied) {
-        promises.saw(name(member), member.id, status, applied, () -> member.at(applied)
+    private void report(Member member, RaftStatus status, long applied) {
+        invariants.onStatus(name(member), member.id, status, applied, () -> member.at(applied)
                 .term());
     }
 

@@ -8,7 +8,7 @@ import io.actd.protocol.api.ResponseHeader;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 import io.actd.protocol.mvcc.KeyValue;
-import io.actd.simulation.client.WatchState.Wanted;
+import io.actd.simulation.client.WatchState.Filter;
 import io.actd.simulation.scheduler.RunQueue;
 import io.actd.simulation.scheduler.Trace;
 import java.util.List;
@@ -21,154 +21,156 @@ class OpenWatchesTest {
 
     private final Recorder recorder = new Recorder(new RunQueue(new SplittableRandom(1), new Trace(null)));
     private final OpenWatches watches = new OpenWatches();
-    private final WatchState one = watching(1);
-    private final WatchState other = watching(9);
+    private final WatchState one = watchFrom(1);
+    private final WatchState other = watchFrom(9);
 
-    private WatchState watching(long from) {
-        return new WatchState(new Wanted(KEY, ByteString.EMPTY, true, true, false), from, recorder);
+    private WatchState watchFrom(long from) {
+        return new WatchState(new Filter(KEY, ByteString.EMPTY, true, true, false), from, recorder);
     }
 
-    private static WatchResponse.Builder answer(long id, long revision) {
+    private static WatchResponse.Builder response(long id, long revision) {
         return WatchResponse.newBuilder()
                 .setWatchId(id)
                 .setHeader(ResponseHeader.newBuilder().setRevision(revision));
     }
 
     private static WatchResponse created(long id) {
-        return answer(id, 5).setCreated(true).build();
+        return response(id, 5).setCreated(true).build();
     }
 
-    private static WatchResponse refused() {
-        return answer(-1, 5).setCreated(true).setCanceled(true).build();
+    private static WatchResponse rejected() {
+        return response(-1, 5).setCreated(true).setCanceled(true).build();
     }
 
     private static WatchResponse event(long id, long revision) {
-        var pair = KeyValue.newBuilder().setKey(KEY).setModRevision(revision);
-        return answer(id, revision).addEvents(Event.newBuilder().setKv(pair)).build();
+        var keyValue = KeyValue.newBuilder().setKey(KEY).setModRevision(revision);
+        return response(id, revision)
+                .addEvents(Event.newBuilder().setKv(keyValue))
+                .build();
     }
 
-    private void right(WatchResponse... answers) {
-        for (var answer : answers) assertEquals("", watches.took(answer));
+    private void assertAccepted(WatchResponse... responses) {
+        for (var response : responses) assertEquals("", watches.onResponse(response));
     }
 
-    private void wrong(String promise, WatchResponse answer) {
-        var said = watches.took(answer);
-        assertTrue(said.startsWith(promise + " "), said);
+    private void assertViolates(String invariant, WatchResponse response) {
+        var violation = watches.onResponse(response);
+        assertTrue(violation.startsWith(invariant + " "), violation);
     }
 
     /** Creates the first watch with an id chosen by the member, and the other with the given id. */
-    private void createBoth(long ofTheOther) {
+    private void createBoth(long otherId) {
         watches.create(one, OpenWatches.ANY_ID);
-        watches.create(other, ofTheOther);
+        watches.create(other, otherId);
     }
 
     @Test
-    void events_goToTheWatchWhoseIdTheyBear() {
+    void events_areRoutedByWatchId() {
         createBoth(3);
-        right(created(0), created(3), event(3, 9), event(0, 7));
+        assertAccepted(created(0), created(3), event(3, 9), event(0, 7));
         assertEquals(List.of(7L, 9L), List.of(one.seenRevision(), other.seenRevision()));
-        wrong("WATCH_OWN_ANSWERS", event(1, 10));
+        assertViolates("WATCH_OWN_ANSWERS", event(1, 10));
     }
 
     @Test
-    void idThatIsInUse_isRefused_andNoOther() {
+    void rejectedCreate_isValidOnlyForIdInUse() {
         createBoth(0);
-        right(created(0), created(1));
+        assertAccepted(created(0), created(1));
         watches.create(one, 1);
-        right(refused());
-        assertEquals(List.of(one), watches.takeClosed());
+        assertAccepted(rejected());
+        assertEquals(List.of(one), watches.drainClosed());
         watches.create(one, 2);
-        wrong("WATCH_REFUSALS", refused());
+        assertViolates("WATCH_REFUSALS", rejected());
     }
 
     @Test
-    void chosenId_isKept_andAssignedOnesAreNotGivenAgain() {
+    void changedOrReusedWatchId_isReported() {
         createBoth(3);
-        wrong("WATCH_IDS", created(-1));
-        wrong("WATCH_IDS", created(4));
+        assertViolates("WATCH_IDS", created(-1));
+        assertViolates("WATCH_IDS", created(4));
         createBoth(0);
-        right(created(0));
-        wrong("WATCH_IDS", created(0));
-        wrong("WATCH_ONE_CREATION", created(1));
+        assertAccepted(created(0));
+        assertViolates("WATCH_IDS", created(0));
+        assertViolates("WATCH_ONE_CREATION", created(1));
     }
 
     @Test
-    void cancelledOrOvertakenWatch_isToldNothingMore_andMayBeMadeAgain() {
+    void cancelledOrCompactedWatch_isClosedAndCanBeRecreated() {
         createBoth(3);
         watches.cancel(3);
-        right(created(0), created(3), answer(3, 6).setCanceled(true).build());
-        right(answer(0, 0).setCanceled(true).setCompactRevision(4).build());
-        assertEquals(List.of(other, one), watches.takeClosed());
+        assertAccepted(created(0), created(3), response(3, 6).setCanceled(true).build());
+        assertAccepted(response(0, 0).setCanceled(true).setCompactRevision(4).build());
+        assertEquals(List.of(other, one), watches.drainClosed());
         assertEquals(4, one.create().getStartRevision());
-        wrong("WATCH_OWN_ANSWERS", event(3, 9));
+        assertViolates("WATCH_OWN_ANSWERS", event(3, 9));
     }
 
     @Test
-    void watchThatNobodyCancelled_goesOn() {
+    void unrequestedCancellation_isReported() {
         createBoth(3);
         watches.cancel(3);
-        right(created(0), created(3));
-        wrong("WATCH_GOES_ON", answer(0, 6).setCanceled(true).build());
+        assertAccepted(created(0), created(3));
+        assertViolates("WATCH_GOES_ON", response(0, 6).setCanceled(true).build());
     }
 
     /** The second cancellation cancels the next watch with that id. */
     @Test
-    void idCancelledTwice_mayBeAnsweredTwice() {
+    void idCancelledTwice_allowsTwoCancelResponses() {
         createBoth(3);
         watches.cancel(3);
         watches.create(other, 3);
         watches.cancel(3);
-        var cancelled = answer(3, 6).setCanceled(true).build();
-        right(created(0), created(3), cancelled, created(3), cancelled);
+        var cancelled = response(3, 6).setCanceled(true).build();
+        assertAccepted(created(0), created(3), cancelled, created(3), cancelled);
     }
 
     /** The cancellation then applies to the new watch with that id. */
     @Test
-    void cancellationThatCrossedTheEndByCompaction_isStillAskedFor() {
+    void cancelRequestRacesWithCompaction_staysPending() {
         createBoth(3);
         watches.cancel(3);
-        right(
+        assertAccepted(
                 created(0),
                 created(3),
-                answer(3, 0).setCanceled(true).setCompactRevision(4).build());
+                response(3, 0).setCanceled(true).setCompactRevision(4).build());
         watches.create(other, 3);
-        right(created(3), answer(3, 6).setCanceled(true).build());
+        assertAccepted(created(3), response(3, 6).setCanceled(true).build());
     }
 
     /** At its end, a simulation waits until no watch lacks anything. */
     @Test
-    void watch_lacksWhatItWants_untilItCameOrWasVouchedFor() {
+    void matchingEvent_isMissingUntilDeliveredOrCoveredByProgress() {
         createBoth(3);
         var log = List.of(event(0, 7).getEvents(0), event(0, 9).getEvents(0));
-        right(created(0), created(3), event(0, 7));
-        assertEquals(List.of(true, true), List.of(one.lacks(log), other.lacks(log)));
-        right(event(0, 9), answer(3, 9).build());
-        assertEquals(List.of(false, false), List.of(one.lacks(log), other.lacks(log)));
+        assertAccepted(created(0), created(3), event(0, 7));
+        assertEquals(List.of(true, true), List.of(one.isMissingEvents(log), other.isMissingEvents(log)));
+        assertAccepted(event(0, 9), response(3, 9).build());
+        assertEquals(List.of(false, false), List.of(one.isMissingEvents(log), other.isMissingEvents(log)));
     }
 
     @Test
-    void watch_lacksNothingThatIsFilteredOutOrOfAnotherRange() {
-        var deletes = new WatchState(new Wanted(KEY, ByteString.EMPTY, false, true, false), 1, recorder);
+    void filteredOrOutOfRangeEvent_isNotMissing() {
+        var deletes = new WatchState(new Filter(KEY, ByteString.EMPTY, false, true, false), 1, recorder);
         var elsewhere = new WatchState(
-                new Wanted(ByteString.copyFromUtf8("l"), ByteString.EMPTY, true, true, false), 1, recorder);
+                new Filter(ByteString.copyFromUtf8("l"), ByteString.EMPTY, true, true, false), 1, recorder);
         var log = List.of(event(0, 7).getEvents(0));
-        assertEquals(List.of(false, false), List.of(deletes.lacks(log), elsewhere.lacks(log)));
-        assertTrue(watching(0).lacks(List.of()), "its creation was not answered");
+        assertEquals(List.of(false, false), List.of(deletes.isMissingEvents(log), elsewhere.isMissingEvents(log)));
+        assertTrue(watchFrom(0).isMissingEvents(List.of()), "its creation was not answered");
     }
 
     @Test
-    void progressAskedFor_isEverybodys_andNobodysIfThereIsNone() {
-        wrong("WATCH_OWN_ANSWERS", answer(-1, 12).build());
+    void requestedProgress_advancesAllWatchesAndRequiresOne() {
+        assertViolates("WATCH_OWN_ANSWERS", response(-1, 12).build());
         createBoth(3);
-        right(created(0), created(3), answer(-1, 12).build());
+        assertAccepted(created(0), created(3), response(-1, 12).build());
         assertEquals(List.of(12L, 12L), List.of(one.seenRevision(), other.seenRevision()));
     }
 
     @Test
-    void progress_isNotToldBelowTheStart() {
+    void progressBelowStartRevision_isReported() {
         createBoth(3);
-        right(created(0), created(3), answer(0, 8).build());
-        wrong("WATCH_NOTES_BEGIN_AT_START", answer(-1, 8).build());
-        wrong("WATCH_NOTES_BEGIN_AT_START", answer(3, 8).build());
+        assertAccepted(created(0), created(3), response(0, 8).build());
+        assertViolates("WATCH_NOTES_BEGIN_AT_START", response(-1, 8).build());
+        assertViolates("WATCH_NOTES_BEGIN_AT_START", response(3, 8).build());
     }
 }

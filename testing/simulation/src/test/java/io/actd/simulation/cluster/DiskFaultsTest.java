@@ -17,25 +17,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DiskFaultsTest {
     private static final Path FILE = Path.of("/m1/file");
 
-    private final List<Operation> told = new ArrayList<>();
-    private final DiskFaults weather =
-            new DiskFaults(new SplittableRandom(1), (operation, path) -> told.add(operation));
+    private final List<Operation> reported = new ArrayList<>();
+    private final DiskFaults faults =
+            new DiskFaults(new SplittableRandom(1), (operation, path) -> reported.add(operation));
 
     @ParameterizedTest
     @EnumSource
-    void anyOperation_mayFail_andSomebodyIsTold(Operation operation) {
-        assertDoesNotThrow(() -> weather.before(operation, FILE));
-        weather.fail(1000);
-        assertThrows(IOException.class, () -> weather.before(operation, FILE));
-        assertEquals(List.of(operation), told);
-        assertEquals(1, weather.failures());
+    void injectedFailure_throwsAndNotifiesListener(Operation operation) {
+        assertDoesNotThrow(() -> faults.before(operation, FILE));
+        faults.fail(1000);
+        assertThrows(IOException.class, () -> faults.before(operation, FILE));
+        assertEquals(List.of(operation), reported);
+        assertEquals(1, faults.failures());
     }
 
     @Test
-    void fairWeather_comesBack() {
-        weather.fail(1000);
-        weather.fail(-1000);
-        for (var operation : Operation.values()) assertDoesNotThrow(() -> weather.before(operation, FILE));
-        assertEquals(List.of(), told);
+    void faultRemoved_operationsSucceed() {
+        faults.fail(1000);
+        faults.fail(-1000);
+        for (var operation : Operation.values()) assertDoesNotThrow(() -> faults.before(operation, FILE));
+        assertEquals(List.of(), reported);
     }
 }

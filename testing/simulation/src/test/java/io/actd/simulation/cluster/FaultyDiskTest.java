@@ -36,7 +36,7 @@ class FaultyDiskTest {
     }
 
     @Test
-    void fewestBytesLeft_count_untilThatIsOver() throws IOException {
+    void overlappingSpaceLimits_smallestApplies() throws IOException {
         write(0);
         var fifteen = disk.fill(15);
         var five = disk.fill(5);
@@ -46,11 +46,11 @@ class FaultyDiskTest {
         assertThrows(IOException.class, () -> write(20));
         fifteen.run();
         write(20);
-        assertEquals(2, disk.refusedForSpace());
+        assertEquals(2, disk.noSpaceErrors());
     }
 
     @Test
-    void newDisk_hasSpace_andTheEndOfWhatFilledTheOld_changesNothing() throws IOException {
+    void replacedDisk_ignoresLimitsOfOldDisk() throws IOException {
         var none = disk.fill(0);
         assertThrows(IOException.class, () -> write(0));
         disk.replace();
@@ -64,7 +64,7 @@ class FaultyDiskTest {
     }
 
     @Test
-    void errors_addUp() {
+    void overlappingErrorRates_addUp() {
         var rare = disk.fail(1);
         var always = disk.fail(999);
         assertThrows(IOException.class, this::open);
@@ -75,69 +75,69 @@ class FaultyDiskTest {
 
     /** The time matters, because a member may blame the disk for its end only shortly after a failure. */
     @Test
-    void failure_isRememberedWithItsTime_alsoForWantOfSpace() {
-        pass(HOUR);
+    void ioOrNoSpaceError_recordsFailureTime() {
+        advanceTime(HOUR);
         var full = disk.fill(0);
         assertThrows(IOException.class, () -> write(0));
         assertEquals(HOUR, disk.lastFailureNanos());
         full.run();
-        pass(HOUR);
+        advanceTime(HOUR);
         disk.fail(1000);
         assertThrows(IOException.class, this::open);
         assertEquals(2 * HOUR, disk.lastFailureNanos());
     }
 
     @Test
-    void powerLoss_counts_ifItTookSomething() {
-        assertEquals(0, powerLossesThatTook(() -> {}, HOUR));
-        int took = powerLossesThatTook(() -> write(0), HOUR);
-        assertTrue(took > 0 && took < TRIES, "took something: " + took);
-        assertEquals(took, disk.losses());
+    void powerLoss_countsOnlyIfDataWasLost() {
+        assertEquals(0, lossyPowerFailures(() -> {}, HOUR));
+        int lossy = lossyPowerFailures(() -> write(0), HOUR);
+        assertTrue(lossy > 0 && lossy < TRIES, "took something: " + lossy);
+        assertEquals(lossy, disk.lossyPowerFailures());
     }
 
     @Test
-    void syncUnderWay_hasSavedNothingYet() {
-        Act writeAndSync = () -> {
+    void powerLossDuringSync_mayLoseData() {
+        DiskAction writeAndSync = () -> {
             write(0);
             open().sync();
         };
-        assertTrue(powerLossesThatTook(writeAndSync, 1) > 0);
-        assertEquals(0, powerLossesThatTook(writeAndSync, HOUR));
+        assertTrue(lossyPowerFailures(writeAndSync, 1) > 0);
+        assertEquals(0, lossyPowerFailures(writeAndSync, HOUR));
     }
 
     @FunctionalInterface
-    private interface Act {
+    private interface DiskAction {
         void run() throws IOException;
     }
 
-    /** Counts the power losses that lose data, each at that time after {@code act} on an empty file. */
-    private int powerLossesThatTook(Act act, long nanosLater) {
-        int took = 0;
+    /** Counts the power losses that lose data, each at that time after {@code action} on an empty file. */
+    private int lossyPowerFailures(DiskAction action, long nanosLater) {
+        int lossy = 0;
         for (int i = 0; i < TRIES; i++) {
             disk.replace();
             step(() -> {
                 open();
                 disk.of(process).syncDirectory(Path.of("/"));
             });
-            pass(HOUR);
-            step(act);
-            pass(nanosLater);
-            if (disk.losePower()) took++;
+            advanceTime(HOUR);
+            step(action);
+            advanceTime(nanosLater);
+            if (disk.losePower()) lossy++;
         }
-        return took;
+        return lossy;
     }
 
-    private void step(Act act) {
-        process.soon("act", () -> assertDoesNotThrow(act::run));
+    private void step(DiskAction action) {
+        process.submit("act", () -> assertDoesNotThrow(action::run));
         assertTrue(queue.step(queue.now()));
     }
 
-    private void pass(long nanos) {
+    private void advanceTime(long nanos) {
         assertFalse(queue.step(queue.now() + nanos));
     }
 
     @Test
-    void slowness_addsUp() throws IOException {
+    void overlappingSlowdowns_endIndependently() throws IOException {
         assertFalse(isSlow());
         var second = disk.slowBy(1_000_000_000L);
         var hour = disk.slowBy(3_600_000_000_000L);

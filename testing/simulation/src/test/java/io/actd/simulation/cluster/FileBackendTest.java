@@ -37,7 +37,7 @@ class FileBackendTest {
     }
 
     @Test
-    void anyFlippedBit_isFound() throws IOException {
+    void anyFlippedBit_isDetected() throws IOException {
         try (var store = FileBackend.open(STORE, disk)) {
             for (int i = 1; i <= 3; i++) store.write(batch(i, 300 * i), true);
         }
@@ -48,28 +48,28 @@ class FileBackendTest {
         for (long position = 0; position < bytes; position++) {
             for (int bit = 0; bit < Byte.SIZE; bit++) {
                 disk.flipBit(STORE.resolve("rows"), position, bit);
-                var refused = assertThrows(UncheckedIOException.class, () -> FileBackend.open(STORE, disk));
-                assertTrue(String.valueOf(refused.getMessage()).startsWith("cannot open " + STORE + "/rows: damaged"));
+                var failure = assertThrows(UncheckedIOException.class, () -> FileBackend.open(STORE, disk));
+                assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot open " + STORE + "/rows: damaged"));
                 disk.flipBit(STORE.resolve("rows"), position, bit);
             }
         }
     }
 
     @Test
-    void powerLoss_takesABatchThatWasNotSynced_orNothing() {
+    void powerLoss_losesOnlyUnsyncedBatches() {
         int lost = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             var random = new SplittableRandom(seed);
-            var itsDisk = new SimulatedDisk();
-            try (var store = FileBackend.open(STORE, itsDisk)) {
+            var seedDisk = new SimulatedDisk();
+            try (var store = FileBackend.open(STORE, seedDisk)) {
                 store.write(batch(1, random.nextInt(3000)), true);
                 store.write(batch(2, random.nextInt(3000)), false);
-                itsDisk.crash(random);
+                seedDisk.crash(random);
                 assertThrows(UncheckedIOException.class, () -> store.write(batch(3, 1), true));
             } catch (UncheckedIOException closed) {
                 assertNotNull(closed.getMessage());
             }
-            try (var store = FileBackend.open(STORE, itsDisk)) {
+            try (var store = FileBackend.open(STORE, seedDisk)) {
                 assertNotNull(store.get(Bucket.KEY, key(1)), "seed " + seed);
                 assertNull(store.get(Bucket.KEY, key(3)), "seed " + seed);
                 if (store.get(Bucket.KEY, key(2)) == null) lost++;

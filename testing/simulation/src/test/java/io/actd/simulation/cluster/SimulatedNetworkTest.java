@@ -20,7 +20,7 @@ class SimulatedNetworkTest {
     private static final NetworkFaults REPEATS_ALL = new NetworkFaults(0, 0, 1000, 0);
     private static final NetworkFaults SLOW = new NetworkFaults(1_000_000, 0, 0, 0);
     private static final NetworkFaults SLOW_BY_A_SECOND = new NetworkFaults(1_000_000_000, 0, 0, 0);
-    private static final Link THERE = new Link(1, 2);
+    private static final Link FIRST_TO_SECOND = new Link(1, 2);
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final RunQueue queue = new RunQueue(random.split(), new Trace(null));
@@ -52,44 +52,44 @@ class SimulatedNetworkTest {
     }
 
     @Test
-    void weatherOfOneDirection_leavesTheOtherAlone() {
-        var front = network.comesUp(LOSES_ALL, THERE::equals);
+    void faultInOneDirection_doesNotAffectReverse() {
+        var window = network.addFaults(LOSES_ALL, FIRST_TO_SECOND::equals);
         assertEquals(List.of(2L), exchange());
-        assertEquals(1, front.hits());
-        network.passes(front);
+        assertEquals(1, window.hits());
+        network.removeFaults(window);
         assertEquals(List.of(1L, 2L), exchange());
     }
 
     @Test
-    void weathersOfOneLink_passOnTheirOwn() {
-        var one = network.comesUp(LOSES_ALL, THERE::equals);
-        network.comesUp(LOSES_ALL, link -> true);
-        network.passes(one);
+    void overlappingFaults_endIndependently() {
+        var one = network.addFaults(LOSES_ALL, FIRST_TO_SECOND::equals);
+        network.addFaults(LOSES_ALL, link -> true);
+        network.removeFaults(one);
         assertEquals(List.of(), exchange());
     }
 
     @Test
-    void weathersOfOneLink_addUp_andEachKnowsWhatItDid() {
-        var slow = network.comesUp(SLOW, THERE::equals);
-        var slower = network.comesUp(SLOW, link -> true);
-        var repeats = network.comesUp(REPEATS_ALL, THERE::equals);
+    void overlappingFaults_combineAndCountSeparately() {
+        var slow = network.addFaults(SLOW, FIRST_TO_SECOND::equals);
+        var slower = network.addFaults(SLOW, link -> true);
+        var repeats = network.addFaults(REPEATS_ALL, FIRST_TO_SECOND::equals);
         assertEquals(List.of(1L, 1L, 2L), exchange());
         assertEquals(List.of(2L, 3L, 1L), List.of(slow.hits(), slower.hits(), repeats.hits()));
     }
 
     @Test
-    void messageOnACutLink_isNotTheWeathers() {
-        network.cut(THERE);
-        var front = network.comesUp(LOSES_ALL, THERE::equals);
+    void messageOnDisconnectedLink_countsForPartitionOnly() {
+        network.disconnect(FIRST_TO_SECOND);
+        var window = network.addFaults(LOSES_ALL, FIRST_TO_SECOND::equals);
         assertEquals(List.of(2L), exchange());
-        assertEquals(List.of(1L, 0L), List.of(network.cutOff(THERE), front.hits()));
+        assertEquals(List.of(1L, 0L), List.of(network.droppedByPartition(FIRST_TO_SECOND), window.hits()));
     }
 
     @Test
-    void newProcess_overtakesWhatIsStillOnItsWayFromTheOneBefore() {
-        var slow = network.comesUp(SLOW_BY_A_SECOND, THERE::equals);
+    void restartedProcess_overtakesMessagesOfPredecessor() {
+        var slow = network.addFaults(SLOW_BY_A_SECOND, FIRST_TO_SECOND::equals);
         first.send(new PeerMessage.Leaving(1, 2));
-        network.passes(slow);
+        network.removeFaults(slow);
         open(1).send(new PeerMessage.Leaving(1, 2));
         while (queue.step(10_000_000)) {}
         assertEquals(List.of(1L), arrivedFrom);

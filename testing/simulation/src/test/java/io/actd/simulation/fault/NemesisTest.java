@@ -40,7 +40,7 @@ class NemesisTest {
     }
 
     @Test
-    void failpoints_areThoseOfTheDocumentation_exceptTheOneForSlowDisks() throws IOException {
+    void failpoints_matchDocumentationExceptSlowSync() throws IOException {
         var names = Pattern.compile("^\\| `([a-z-]+)` \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("../../docs/design/failpoints.md")))
                 .results()
@@ -51,29 +51,29 @@ class NemesisTest {
 
     @Tag("soak")
     @Test
-    void deathAtAnOpening_waitsForTheNextStart() {
+    void crashAtRecoveryFailpoint_waitsForNextStart() {
         var again = Nemesis.FAILPOINTS.indexOf("wal-after-write-again-before-sync");
-        var death = new Fault(AT, Kind.DIE_AT_FAILPOINT, 1, 0, 2 * again);
-        assertEquals(Map.of(), counted(death));
+        var crash = new Fault(AT, Kind.CRASH_AT_FAILPOINT, 1, 0, 2 * again);
+        assertEquals(Map.of(), counted(crash));
         var kill = new Fault(AT + LONG, Kind.KILL, 1, 0, 0);
-        assertEquals(Map.of(Kind.KILL, 1, Kind.DIE_AT_FAILPOINT, 1), counted(death, kill));
+        assertEquals(Map.of(Kind.KILL, 1, Kind.CRASH_AT_FAILPOINT, 1), counted(crash, kill));
     }
 
     @Tag("soak")
     @Test
-    void deathInAFirstStart_isOfTheFounders_orOfWhoeverGetsAnEmptyDisk() {
-        var founder = new Fault(0, Kind.DIE_IN_FIRST_START, 1, 0, 12);
-        assertEquals(Map.of(Kind.DIE_IN_FIRST_START, 1), counted(founder));
-        var later = new Fault(AT, Kind.DIE_IN_FIRST_START, 1, 0, 12);
+    void crashInFirstStart_hitsOnlyHostsWithEmptyDisk() {
+        var initialMember = new Fault(0, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
+        assertEquals(Map.of(Kind.CRASH_IN_FIRST_START, 1), counted(initialMember));
+        var later = new Fault(AT, Kind.CRASH_IN_FIRST_START, 1, 0, 12);
         assertEquals(Map.of(), counted(later));
         var next = new Fault(AT + LONG, Kind.MEMBER_REPLACED, 1, 0, 0);
-        assertEquals(Map.of(Kind.MEMBER_REPLACED, 1, Kind.DIE_IN_FIRST_START, 1), counted(later, next));
+        assertEquals(Map.of(Kind.MEMBER_REPLACED, 1, Kind.CRASH_IN_FIRST_START, 1), counted(later, next));
     }
 
     /** With slow disks, syncs are running when the power is lost. */
     @Tag("soak")
     @Test
-    void powerLoss_ofMachinesThatAreOff_doesNotCount() {
+    void powerLossOfStoppedHosts_doesNotCount() {
         var first = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 0, LONG, 2_000);
         var second = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 1, LONG, 2_000);
         var third = new Fault(AT - LONG / 2, Kind.SLOW_DISK, 2, LONG, 2_000);
@@ -83,13 +83,13 @@ class NemesisTest {
 
     @Test
     @Tag("soak")
-    void cut_thatKeptMessagesFromArriving_counts() {
+    void partitionThatDroppedMessages_counts() {
         assertEquals(Map.of(Kind.ISOLATE_INBOUND, 1), counted(new Fault(AT, Kind.ISOLATE_INBOUND, 1, LONG, 0)));
     }
 
     @Tag("soak")
     @Test
-    void splitAndRing_count_ifTheyKeptMessagesFromArriving() {
+    void splitAndRing_countOnlyIfMessagesWereDropped() {
         assertEquals(Map.of(Kind.SPLIT, 1), counted(new Fault(AT, Kind.SPLIT, 1, LONG, 1)));
         assertEquals(Map.of(Kind.SPLIT_ONE_WAY, 1), counted(new Fault(AT, Kind.SPLIT_ONE_WAY, 1, LONG, 0)));
         assertEquals(Map.of(Kind.RING, 1), counted(new Fault(AT, Kind.RING, 1, LONG, 1)));
@@ -99,21 +99,21 @@ class NemesisTest {
     /** The fourth machine runs no member, so its links carry no messages. */
     @Tag("soak")
     @Test
-    void weather_counts_ifItHitMessagesOfItsOwnLinks() {
-        var ofTheSecond = new Fault(AT, Kind.SLOW_NET, 1, LONG, new AffectedLinks(1).with(100));
-        var ofTheFourth = new Fault(AT, Kind.SLOW_NET, 3, LONG, new AffectedLinks(1).with(100));
-        var toTheFourth = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(3).with(500));
+    void networkFault_countsOnlyIfItAffectedMessages() {
+        var ofTheSecond = new Fault(AT, Kind.SLOW_NET, 1, LONG, new AffectedLinks(1).argument(100));
+        var ofTheFourth = new Fault(AT, Kind.SLOW_NET, 3, LONG, new AffectedLinks(1).argument(100));
+        var toTheFourth = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(3).argument(500));
         assertEquals(Map.of(Kind.SLOW_NET, 1), counted(ofTheSecond, ofTheFourth, toTheFourth));
-        var everywhere = new Fault(AT, Kind.LOSSY, 3, LONG, new AffectedLinks(0).with(500));
-        var toTheThird = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(2).with(500));
+        var everywhere = new Fault(AT, Kind.LOSSY, 3, LONG, new AffectedLinks(0).argument(500));
+        var toTheThird = new Fault(AT, Kind.LOSSY, 1, LONG, new AffectedLinks(2).argument(500));
         assertEquals(Map.of(Kind.LOSSY, 2), counted(everywhere, toTheThird));
     }
 
     @Tag("soak")
     @Test
-    void weathersThatOverlap_areFeltOnTheirOwn_andPassOnTheirOwn() {
-        var brief = new Fault(AT, Kind.LOSSY, 0, 1, new AffectedLinks(0).with(500));
-        var lasting = new Fault(AT, Kind.LOSSY, 0, LONG, new AffectedLinks(0).with(500));
+    void overlappingNetworkFaults_countAndEndIndependently() {
+        var brief = new Fault(AT, Kind.LOSSY, 0, 1, new AffectedLinks(0).argument(500));
+        var lasting = new Fault(AT, Kind.LOSSY, 0, LONG, new AffectedLinks(0).argument(500));
         assertEquals(Map.of(Kind.LOSSY, 1), counted(lasting, brief));
     }
 
@@ -136,21 +136,21 @@ class NemesisTest {
 
     @Tag("soak")
     @Test
-    void pauseOfOneWhoIsPaused_doesNotCount() {
+    void pauseOfPausedProcess_doesNotCount() {
         var pause = new Fault(AT, Kind.PAUSE, 2, LONG, 0);
         assertEquals(Map.of(Kind.PAUSE, 1), counted(pause, pause));
     }
 
     @Tag("soak")
     @Test
-    void diskThatFails_counts_onceItsMemberHasStopped() {
+    void diskErrors_countOnceMemberExits() {
         assertEquals(Map.of(Kind.DISK_ERRORS, 1), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 512)));
         assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0)));
     }
 
     @Tag("soak")
     @Test
-    void diskThatIsFull_isNoDiskThatFails() {
+    void fullDisk_doesNotCountAsDiskError() {
         var full = new Fault(AT, Kind.DISK_FULL, 1, LONG, 1);
         var sound = new Fault(AT, Kind.DISK_ERRORS, 1, LONG, 0);
         assertEquals(Map.of(Kind.DISK_FULL, 1), counted(full, sound));
@@ -158,7 +158,7 @@ class NemesisTest {
 
     @Tag("soak")
     @Test
-    void diskThatIsFull_counts_onceAWriteWasRefused() {
+    void fullDisk_countsOnceWriteFails() {
         assertEquals(Map.of(Kind.DISK_FULL, 1), counted(new Fault(AT, Kind.DISK_FULL, 1, LONG, 1)));
         assertEquals(Map.of(), counted(new Fault(AT, Kind.DISK_FULL, 1, LONG, 1 << 30)));
     }
@@ -166,28 +166,29 @@ class NemesisTest {
     /** Tests all four cases: killed or power lost, member replaced or files restored. */
     @Tag("soak")
     @Test
-    void flippedBit_counts_onceAMemberRefusedToStart_andItIsRepaired() {
-        int refused = 0;
-        for (int how = 0; how < 4; how++)
-            refused += counted(new Fault(AT, Kind.FLIPPED_BIT, 1, 0, how)).getOrDefault(Kind.FLIPPED_BIT, 0);
-        assertTrue(refused >= 2, "a bit may do no harm: " + refused);
+    void flippedBit_countsOnceStartFailsAndIsRepaired() {
+        int rejectedStarts = 0;
+        for (int variant = 0; variant < 4; variant++)
+            rejectedStarts +=
+                    counted(new Fault(AT, Kind.FLIPPED_BIT, 1, 0, variant)).getOrDefault(Kind.FLIPPED_BIT, 0);
+        assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 
     /** A single member can not be replaced, so its files are restored. */
     @Tag("soak")
     @Test
-    void flippedBitOfTheOnlyMember_isMended() {
+    void flippedBitOfOnlyMember_isRepaired() {
         var flip = new Fault(AT, Kind.FLIPPED_BIT, 0, 0, 0);
-        int refused = 0;
+        int rejectedStarts = 0;
         for (int seed = 1; seed <= 8; seed++) {
             var report = Simulation.run(Plan.mixed(seed, 1).withFaults(List.of(flip)));
             assertEquals(List.of(), report.violations());
-            refused += report.faults().getOrDefault(Kind.FLIPPED_BIT, 0);
+            rejectedStarts += report.faults().getOrDefault(Kind.FLIPPED_BIT, 0);
         }
-        assertTrue(refused >= 2, "a bit may do no harm: " + refused);
+        assertTrue(rejectedStarts >= 2, "a bit may do no harm: " + rejectedStarts);
     }
 
-    private static Map<Kind, Integer> hitsAtTheEnd(Fault... minority) {
+    private static Map<Kind, Integer> countedMinorityFaults(Fault... minority) {
         var plan = BUSY.withFaults(List.of()).withMinority(List.of(minority));
         var report = Simulation.run(plan);
         assertEquals(List.of(), report.violations());
@@ -197,23 +198,25 @@ class NemesisTest {
 
     @Tag("soak")
     @Test
-    void minority_isHit_untilAMajorityHasShownThatItServes_andNoMoreThanAMinority() {
-        var offs = IntStream.range(0, 3).mapToObj(machine -> new Fault(0, Kind.OFF, machine, HOUR, 0));
-        assertEquals(Map.of(Kind.OFF, 1), hitsAtTheEnd(offs.toArray(Fault[]::new)));
-        assertEquals(Map.of(Kind.NO_CALLS, 1), hitsAtTheEnd(new Fault(0, Kind.NO_CALLS, Fault.LEADER, HOUR, 0)));
+    void minorityFaults_lastThroughMajorityCheckAndSpareMajority() {
+        var offs = IntStream.range(0, 3).mapToObj(host -> new Fault(0, Kind.OFF, host, HOUR, 0));
+        assertEquals(Map.of(Kind.OFF, 1), countedMinorityFaults(offs.toArray(Fault[]::new)));
+        assertEquals(
+                Map.of(Kind.DROP_CLIENT_CALLS, 1),
+                countedMinorityFaults(new Fault(0, Kind.DROP_CLIENT_CALLS, Fault.LEADER, HOUR, 0)));
     }
 
     @Tag("soak")
     @Test
-    void machineThatIsSwitchedOff_staysOff_andIsStartedThen() {
+    void hostSwitchedOffTwice_countsOnceAndRestarts() {
         var off = new Fault(AT, Kind.OFF, 0, LONG, 0);
-        var others = Stream.of(1, 2).map(machine -> new Fault(AT + 1, Kind.OFF, machine, LONG, 0));
+        var others = Stream.of(1, 2).map(host -> new Fault(AT + 1, Kind.OFF, host, LONG, 0));
         var all = Stream.concat(Stream.of(off, off), others).toArray(Fault[]::new);
         assertEquals(Map.of(Kind.OFF, 3), counted(all));
     }
 
     @Test
-    void seeds_oneOfFour_hitAMinority_byAllThatAMajorityBears() {
+    void minorityFaults_occurInOneOfFourSeedsWithAllKinds() {
         var drawn = LongStream.range(0, 4000)
                 .mapToObj(seed -> FaultGenerator.ofMinority(new SplittableRandom(seed), 5, Duration.ZERO))
                 .filter(faults -> !faults.isEmpty())

@@ -41,16 +41,16 @@ class MutantTest {
     }
 
     @Test
-    void head_saysWhatItIsAbout() {
+    void header_isParsed() {
         var mutant = Mutant.parse("name", PATCH);
-        assertEquals("D1", mutant.scenario());
-        assertEquals("One becomes two.", mutant.what());
+        assertEquals("D1", mutant.reference());
+        assertEquals("One becomes two.", mutant.description());
         assertEquals(5, mutant.members());
         assertEquals(1, mutant.hunks().size());
     }
 
     @Test
-    void lines_areFoundWhereverTheyHaveGone() throws IOException {
+    void movedLines_areStillPatched() throws IOException {
         write("new\nbegin\n\none\nend\nbegin\n");
         assertEquals(
                 "new\nbegin\n\ntwo\nthree\nend\nbegin\n",
@@ -58,7 +58,7 @@ class MutantTest {
     }
 
     @Test
-    void linesThatAreGone_orThereTwice_areAnError() throws IOException {
+    void missingOrAmbiguousLines_areRejected() throws IOException {
         var mutant = Mutant.parse("name", PATCH);
         write("begin\n\nanother\nend\n");
         assertThrows(IllegalStateException.class, () -> mutant.applyTo(root));

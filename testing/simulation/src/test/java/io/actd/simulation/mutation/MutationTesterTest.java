@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that all mutants still fit the sources. {@code testing/soak} also simulates one of them, {@code testing/mutation-test} all. */
 class MutationTesterTest {
-    private static final Path ROOT =
-            Path.of("../..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     @TempDir
     Path scratch;
@@ -30,9 +29,9 @@ class MutationTesterTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void mutant_stillFits(Mutant mutant) throws IOException {
-        assertFalse(mutant.scenario().isEmpty(), mutant.name());
-        assertFalse(mutant.what().isEmpty(), mutant.name());
+    void everyMutant_stillApplies(Mutant mutant) throws IOException {
+        assertFalse(mutant.reference().isEmpty(), mutant.name());
+        assertFalse(mutant.description().isEmpty(), mutant.name());
         for (var changed : mutant.applyTo(ROOT).entrySet())
             assertNotEquals(Files.readString(ROOT.resolve(changed.getKey())), changed.getValue(), mutant.name());
     }
@@ -42,12 +41,12 @@ class MutationTesterTest {
     @Test
     void quickMutant_isCaught() {
         var name = "raft-two-votes-a-term";
-        assertTrue(show(name, 20).caught(), "testing/mutation-test --seeds 20 " + name);
+        assertTrue(test(name, 20).caught(), "testing/mutation-test --seeds 20 " + name);
     }
 
-    private MutationTester.Finding show(String name, long seeds) {
+    private MutationTester.Result test(String name, long seeds) {
         var mutant = mutants().stream().filter(one -> one.name().equals(name)).toList();
         assertEquals(1, mutant.size(), name);
-        return new MutationTester(ROOT, scratch, Duration.ofMinutes(2)).show(mutant.getFirst(), seeds);
+        return new MutationTester(ROOT, scratch, Duration.ofMinutes(2)).test(mutant.getFirst(), seeds);
     }
 }

@@ -18,12 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that all tests named in the track record exist. */
 class TrackRecordTest {
-    private static final Path ROOT =
-            Path.of("../..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*(?:Test|IT))(?:\\.(\\w+))?`");
 
     @Test
-    void everyTestItNames_isThere() throws IOException {
+    void everyCitedTest_exists() throws IOException {
         Map<String, List<Path>> sources = testSources();
         List<String> missing = new ArrayList<>();
         int named = 0;

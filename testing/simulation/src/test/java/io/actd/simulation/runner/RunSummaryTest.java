@@ -9,11 +9,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RunSummaryTest {
-    private static Report report(long quietSeconds, long majoritySeconds, String... violations) {
+    private static Report report(long convergenceSeconds, long majoritySeconds, String... violations) {
         return new Report(
                 0,
                 0,
-                quietSeconds * 1_000_000_000L,
+                convergenceSeconds * 1_000_000_000L,
                 majoritySeconds * 1_000_000_000L,
                 0,
                 0,
@@ -28,23 +28,23 @@ class RunSummaryTest {
     }
 
     @Test
-    void settling_saysHowLongItUsuallyTook_andHowLongAtMost() {
-        var tally = new RunSummary();
-        for (int seconds = 1; seconds <= 200; seconds++) tally.add(report(seconds, 0));
-        tally.add(report(0, 7));
-        tally.add(report(1000, 0, "LIVENESS not at all"));
-        var text = tally.settling();
+    void recoveryTimes_reportMedianPercentileAndMaximum() {
+        var summary = new RunSummary();
+        for (int seconds = 1; seconds <= 200; seconds++) summary.add(report(seconds, 0));
+        summary.add(report(0, 7));
+        summary.add(report(1000, 0, "LIVENESS not at all"));
+        var text = summary.recoveryTimes();
         assertTrue(text.contains("quiet after 100.0 s (median), 198.0 s (99 of 100), 200.0 s (longest)"), text);
         assertTrue(text.contains("of 1 majorities"), text);
         assertTrue(text.endsWith("7.0 s (longest)"), text);
     }
 
     @Test
-    void settling_ofNothing_isNothing() {
+    void recoveryTimesWithoutRuns_printDash() {
         assertEquals(
                 "-",
                 new RunSummary()
-                        .settling()
-                        .substring(new RunSummary().settling().length() - 1));
+                        .recoveryTimes()
+                        .substring(new RunSummary().recoveryTimes().length() - 1));
     }
 }

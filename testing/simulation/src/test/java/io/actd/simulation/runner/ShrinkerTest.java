@@ -12,27 +12,28 @@ import org.junit.jupiter.api.Test;
 
 /** Uses simulations that fail because their disks report a sync without doing it. */
 class ShrinkerTest {
-    private static final int DRAWS = 3;
+    private static final int SEEDS_PER_SUBSET = 3;
 
     @Test
     @Tag("soak")
-    void failingSchedule_shrinksToWhatItTakes() {
+    void failingPlan_shrinksToFewFaults() {
         var plan = LongStream.rangeClosed(1, 100)
                 .mapToObj(seed -> Plan.mixed(seed, 3).with(InjectedBug.LYING_DISKS))
                 .filter(p -> p.faults().size() >= 10 && !Simulation.run(p).ok())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("lying disks went unnoticed"));
 
-        var shrunk = Shrinker.shrink(plan, DRAWS, cut -> {}).orElseThrow();
+        var shrunk = Shrinker.shrink(plan, SEEDS_PER_SUBSET, subset -> {}).orElseThrow();
 
-        assertTrue(shrunk.cut().faults().size() <= 3, shrunk.command());
-        var again = Simulation.run(plan.cut(shrunk.cut()));
-        assertEquals(shrunk.what(), again.violations().getFirst(), shrunk.command());
+        assertTrue(shrunk.subset().faults().size() <= 3, shrunk.command());
+        var again = Simulation.run(plan.subset(shrunk.subset()));
+        assertEquals(shrunk.violation(), again.violations().getFirst(), shrunk.command());
     }
 
     @Tag("soak")
     @Test
-    void seedThatHolds_isNotShrunk() {
-        assertTrue(Shrinker.shrink(Plan.mixed(1, 1), DRAWS, cut -> {}).isEmpty());
+    void passingSeed_isNotShrunk() {
+        assertTrue(Shrinker.shrink(Plan.mixed(1, 1), SEEDS_PER_SUBSET, subset -> {})
+                .isEmpty());
     }
 }

@@ -24,12 +24,12 @@ class ScenariosTest {
     private static final int SEEDS = Integer.getInteger("simulation.each", 1);
 
     private static final Pattern ROW = Pattern.compile("^\\| ((?:[A-Z]\\d+(?:, )?)+)[ (]", Pattern.MULTILINE);
-    private static final Pattern NOT_PLAYED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
+    private static final Pattern NOT_SIMULATED = Pattern.compile("^- ((?:[A-Z]\\d+(?:, )?)+): ", Pattern.MULTILINE);
 
     /** Every twentieth scenario is run; {@code testing/soak} runs them all. */
     private static final int PART = Integer.getInteger("simulation.part", 20);
 
-    static List<String> played() {
+    static List<String> simulated() {
         var names = Scenarios.names();
         return IntStream.range(0, names.size())
                 .filter(i -> i % PART == 0)
@@ -38,27 +38,27 @@ class ScenariosTest {
     }
 
     @ParameterizedTest
-    @MethodSource("played")
-    void story_comesToWhatItIsAbout_andEndsWell(String name) {
-        var performance = ScenarioResult.of(Scenarios.named(name), SEEDS);
+    @MethodSource("simulated")
+    void scenario_meetsRequirementsWithoutViolations(String name) {
+        var result = ScenarioResult.of(Scenarios.named(name), SEEDS);
         // Some scenarios need one more seed to reach all required events.
-        if (performance.failures().isEmpty() && !performance.missing().isEmpty())
-            performance = ScenarioResult.of(Scenarios.named(name), SEEDS + 1);
-        var failures = performance.failures().stream().map(Failure::toString).toList();
+        if (result.failures().isEmpty() && !result.unmetRequirements().isEmpty())
+            result = ScenarioResult.of(Scenarios.named(name), SEEDS + 1);
+        var failures = result.failures().stream().map(Failure::toString).toList();
         assertEquals(List.of(), failures);
-        assertEquals(List.of(), performance.missing());
+        assertEquals(List.of(), result.unmetRequirements());
     }
 
     @Test
-    void trackRecord_saysOfEachStoryItHas_thatItIsPlayedOrWhyNot() throws IOException {
+    void trackRecordEntry_isSimulatedOrExplained() throws IOException {
         var record = Files.readString(Path.of("../../docs/design/track-record.md"));
-        var stories = record.substring(record.indexOf("| scenario | shown by |"), record.indexOf("## The museum"));
-        var played = Scenarios.names().stream()
+        var table = record.substring(record.indexOf("| scenario | shown by |"), record.indexOf("## The museum"));
+        var simulated = Scenarios.names().stream()
                 .filter(name -> name.matches("[A-Z]\\d+"))
                 .collect(Collectors.toSet());
-        var accountedFor = ids(NOT_PLAYED, stories);
-        accountedFor.addAll(played);
-        assertEquals(ids(ROW, stories), accountedFor);
+        var accountedFor = ids(NOT_SIMULATED, table);
+        accountedFor.addAll(simulated);
+        assertEquals(ids(ROW, table), accountedFor);
     }
 
     private static Set<String> ids(Pattern pattern, String text) {
@@ -69,7 +69,7 @@ class ScenariosTest {
     }
 
     @Test
-    void anotherName_isAnError() {
+    void unknownName_isRejected() {
         assertThrows(NoSuchElementException.class, () -> Scenarios.named("D99"));
     }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 /** Tests when messages arrive if their sender spends time. */
 class RunQueueTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final ObservedJournal.Reader NOBODY = new ObservedJournal.Reader() {
+    private static final ObservedJournal.Listener NO_OP = new ObservedJournal.Listener() {
         @Override
-        public void recovers(WalBatch batch) {}
+        public void onRecovered(WalBatch batch) {}
 
         @Override
-        public void writes(WalBatch batch) {}
+        public void onWrite(WalBatch batch) {}
     };
 
     private record Arrival(String message, long nanos) {}
@@ -29,7 +29,7 @@ class RunQueueTest {
     private final List<Arrival> arrivals = new ArrayList<>();
 
     private void run(Behavior<String> guardian) {
-        SimulatedSystem.create(process, guardian, NOBODY);
+        SimulatedSystem.create(process, guardian, NO_OP);
         while (queue.step(10 * SECOND)) {}
     }
 
@@ -41,7 +41,7 @@ class RunQueueTest {
     }
 
     @Test
-    void toldAfterAWait_arrivesWhenThatIsOver_alsoIfTheOtherOneRunsBefore() {
+    void messageSentAfterBlocking_arrivesWhenBlockingEnds() {
         run(Behaviors.setup(context -> {
             var other = context.spawn(other(), "other");
             other.tell("before");
@@ -54,20 +54,20 @@ class RunQueueTest {
 
     /** Also covers messages of the next step, which may begin at the end of the wait. */
     @Test
-    void toldAfterWaits_arrivesInOrder() {
+    void messagesSentAfterBlocking_arriveInOrder() {
         run(Behaviors.setup(context -> {
             var other = context.spawn(other(), "other");
             context.getSelf().tell("3");
             queue.spend(SECOND);
             other.tell("1");
             other.tell("2");
-            return passOn(other);
+            return forwardTo(other);
         }));
         var expected = List.of(new Arrival("1", SECOND), new Arrival("2", SECOND), new Arrival("3", SECOND));
         assertEquals(expected, arrivals);
     }
 
-    private static Behavior<String> passOn(ActorRef<String> other) {
+    private static Behavior<String> forwardTo(ActorRef<String> other) {
         return Behaviors.receiveMessage(message -> {
             other.tell(message);
             return Behaviors.same();

@@ -34,7 +34,7 @@ class RealProcessesTest {
         processes = new RealProcesses(project);
     }
 
-    private void script(String lines) throws IOException {
+    private void writeScript(String lines) throws IOException {
         var file = module.resolve("failover");
         Files.writeString(file, "#!/bin/sh\n" + lines);
         assertTrue(file.toFile().setExecutable(true));
@@ -45,33 +45,33 @@ class RealProcessesTest {
     }
 
     @Test
-    void whatARoundCounted_isAdded_andNothingFromBefore() throws IOException {
-        script("printf 'runs\\t3\\nkilled\\t1\\nruns\\t2\\n' >>multi-jvm-tests/target/counts\n");
-        assertTrue(processes.play(ROUND));
+    void successfulRound_addsOnlyItsOwnCounts() throws IOException {
+        writeScript("printf 'runs\\t3\\nkilled\\t1\\nruns\\t2\\n' >>multi-jvm-tests/target/counts\n");
+        assertTrue(processes.run(ROUND));
         assertEquals("| runs | 1 | 6 |\n| killed |  | 1 |\n", page());
         assertFalse(Files.exists(module.resolve("target/soak/7")));
     }
 
     @Test
-    void failedRound_isCounted_andKeepsWhatItSaid() throws IOException {
-        script("echo alas\nprintf 'runs\\t3\\nfailed runs\\t2\\n' >>multi-jvm-tests/target/counts\nexit 1\n");
-        assertFalse(processes.play(ROUND));
+    void failedRound_isCountedAndKeepsOutput() throws IOException {
+        writeScript("echo alas\nprintf 'runs\\t3\\nfailed runs\\t2\\n' >>multi-jvm-tests/target/counts\nexit 1\n");
+        assertFalse(processes.run(ROUND));
         assertEquals("| runs | 1 | 4 |\n| failed runs |  | 2 |\n", page());
         assertEquals("alas\n", Files.readString(module.resolve("target/soak/7/output.log")));
     }
 
     @Test
-    void roundThatDiesWithoutAWord_isAFailure() throws IOException {
-        script("kill -9 $$\n");
-        assertFalse(processes.play(ROUND));
+    void roundKilledWithoutCounts_countsAsFailed() throws IOException {
+        writeScript("kill -9 $$\n");
+        assertFalse(processes.run(ROUND));
         assertCountedAsFailed();
     }
 
     @Test
     @Tag("soak")
-    void roundWithoutEnd_isAFailure_andGoneWhenTheNextOneBegins() throws IOException {
-        script("exec 2>/dev/null\ntrap 'sleep 1; echo gone; exit' TERM\nwhile true; do sleep 0.1; done\n");
-        assertFalse(new RealProcesses(project, Duration.ofSeconds(5)).play(ROUND));
+    void roundTimesOut_isTerminatedAndCountsAsFailed() throws IOException {
+        writeScript("exec 2>/dev/null\ntrap 'sleep 1; echo gone; exit' TERM\nwhile true; do sleep 0.1; done\n");
+        assertFalse(new RealProcesses(project, Duration.ofSeconds(5)).run(ROUND));
         assertCountedAsFailed();
         assertEquals("gone\n", Files.readString(module.resolve("target/soak/7/output.log")));
     }
@@ -81,19 +81,19 @@ class RealProcessesTest {
     }
 
     @Test
-    void reportsOfEarlierRounds_areGone() throws IOException {
-        script("exit 1\n");
+    void roundStarts_deletesStaleReportsOfItsTests() throws IOException {
+        writeScript("exit 1\n");
         var reports = Files.createDirectories(module.resolve("target/failsafe-reports"));
         var old = Files.writeString(reports.resolve("TEST-io.actd.multijvm.failover.xml"), "<testsuite/>");
         var other = Files.writeString(reports.resolve("TEST-io.actd.multijvm.OtherIT.xml"), "<testsuite/>");
-        assertFalse(processes.play(ROUND));
+        assertFalse(processes.run(ROUND));
         assertFalse(Files.exists(old));
         assertTrue(Files.exists(other));
     }
 
     @Test
-    void stories_areAllThereAre() throws IOException {
-        var all = new RealProcesses(Path.of("../..")).stories();
+    void testNames_includeSoakTestsAndFailover() throws IOException {
+        var all = new RealProcesses(Path.of("../..")).testNames();
         assertTrue(
                 all.containsAll(List.of("JetcdIT", "WalCorruptionIT", Round.FAILOVER, "LeaderKilledIT", "PowerLostIT")),
                 all.toString());

@@ -17,42 +17,42 @@ class RoundsTest {
     private final Rounds rounds = new Rounds(List.copyOf(ALL), 70);
 
     @Test
-    void timeForNotEvenOneStory_noRound() {
+    void noTimeForOneTest_yieldsNoRound() {
         assertEquals(Optional.empty(), rounds.next(40));
     }
 
     @Test
-    void littleTime_someStories_andTheOthersInTheNextRound() {
-        var dealt = new ArrayList<String>();
-        for (long seed = 70; dealt.size() < ALL.size(); seed++) {
+    void littleTime_spreadsTestsOverRounds() {
+        var assigned = new ArrayList<String>();
+        for (long seed = 70; assigned.size() < ALL.size(); seed++) {
             var round = rounds.next(60).orElseThrow();
-            assertEquals(new Round(seed, round.stories(), 1), round);
-            assertEquals(1, round.stories().size());
-            dealt.addAll(round.stories());
+            assertEquals(new Round(seed, round.testNames(), 1), round);
+            assertEquals(1, round.testNames().size());
+            assigned.addAll(round.testNames());
         }
-        assertEquals(ALL, new TreeSet<>(dealt));
+        assertEquals(ALL, new TreeSet<>(assigned));
     }
 
     @Test
-    void muchTime_allStories_longerFromRoundToRound() {
+    void plentyOfTime_runsAllTestsAtGrowingScale() {
         for (int scale = 1; scale <= 3; scale++) {
             var round = rounds.next(10_000).orElseThrow();
-            assertEquals(ALL, Set.copyOf(round.stories()));
+            assertEquals(ALL, Set.copyOf(round.testNames()));
             assertEquals(scale, round.scale());
         }
     }
 
     @Test
-    void slowStories_fewerAreDealt() {
+    void slowTests_makeRoundsSmaller() {
         var first = rounds.next(200).orElseThrow();
-        assertEquals(5, first.stories().size());
-        rounds.took(first, 30 + 5 * 60);
+        assertEquals(5, first.testNames().size());
+        rounds.recordDuration(first, 30 + 5 * 60);
         var second = rounds.next(30 + 2 * 60).orElseThrow();
-        assertEquals(2, second.stories().size() * second.scale());
+        assertEquals(2, second.testNames().size() * second.scale());
     }
 
     @Test
-    void commandOfAStory_hasItsSeedAndScale() {
+    void testCommand_containsSeedAndScale() {
         var round = new Round(7, List.of("AIT", Round.FAILOVER, "BIT"), 2);
         var commands = round.commands(Path.of("/logs"));
         assertTrue(
@@ -66,7 +66,8 @@ class RoundsTest {
                 commands.toString());
         assertEquals(List.of("multi-jvm-tests/failover", "--kills", "8", "--transfers", "0"), commands.get(1));
         assertTrue(
-                round.again("BIT").contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
-                round.again("BIT"));
+                round.replayCommand("BIT")
+                        .contains("-Dit.test=BIT -Dexcluded.tags=nothing -Dfaults.seed=7 -Dfaults.scale=2"),
+                round.replayCommand("BIT"));
     }
 }

@@ -30,7 +30,7 @@ class SoakReportTest {
     }
 
     @Test
-    void run_addsItsNumbers_andNothingElseChanges() throws IOException {
+    void run_addsCountsAndKeepsOtherText() throws IOException {
         Files.createDirectories(project.resolve("docs/design"));
         Files.writeString(project.resolve("docs/design/test-results.md"), PAGE.formatted("never"));
         new SoakReport(project).add(SoakReport.Environment.REAL_PROCESSES, Map.of("runs", 2L, "paused", 1L), "seed 9");
@@ -44,7 +44,7 @@ class SoakReportTest {
     }
 
     @Test
-    void pageOfTheProject_canBeAddedTo() throws IOException {
+    void projectPage_hasRunsRow() throws IOException {
         Files.createDirectories(project.resolve("docs/design"));
         Files.copy(Path.of("../../docs/design/test-results.md"), project.resolve("docs/design/test-results.md"));
         var before = page();

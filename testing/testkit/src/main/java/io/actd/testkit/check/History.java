@@ -12,14 +12,14 @@ import java.util.Set;
  * @param operations calls of all clients, in any order
  * @param log every event since revision 2, from a watch of all keys
  * @param watches other watches
- * @param mayExpire leases that may end by themselves
+ * @param expirableLeases leases that may end by themselves
  */
-public record History(List<Operation> operations, List<Event> log, List<Watch> watches, Set<Long> mayExpire) {
+public record History(List<Operation> operations, List<Event> log, List<Watch> watches, Set<Long> expirableLeases) {
     public History {
         operations = List.copyOf(operations);
         log = List.copyOf(log);
         watches = List.copyOf(watches);
-        mayExpire = Set.copyOf(mayExpire);
+        expirableLeases = Set.copyOf(expirableLeases);
     }
 
     /** A history in which no lease expires. */
@@ -32,9 +32,9 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
      *
      * @param nanos the time after the answer came, by the clock of all calls
      */
-    public record Answer(long nanos, WatchResponse response) {
+    public record TimedResponse(long nanos, WatchResponse response) {
         /** The revision that the member had applied at least; 0 if the answer does not show it. */
-        long shownRevision() {
+        long observedRevision() {
             int events = response.getEventsCount();
             long last = events == 0 ? 0 : response.getEvents(events - 1).getKv().getModRevision();
             return Math.max(response.getHeader().getRevision(), last);
@@ -56,29 +56,29 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
             boolean puts,
             boolean deletes,
             boolean prevKv,
-            List<Answer> answers) {
+            List<TimedResponse> timedResponses) {
         public Watch {
-            answers = List.copyOf(answers);
+            timedResponses = List.copyOf(timedResponses);
         }
 
         /** A watch without filters. */
-        public Watch(ByteString key, ByteString rangeEnd, long from, List<Answer> answers) {
-            this(key, rangeEnd, from, true, true, false, answers);
+        public Watch(ByteString key, ByteString rangeEnd, long from, List<TimedResponse> timedResponses) {
+            this(key, rangeEnd, from, true, true, false, timedResponses);
         }
 
         /** All answers, without their times. */
         public List<WatchResponse> responses() {
-            return answers.stream().map(Answer::response).toList();
+            return timedResponses.stream().map(TimedResponse::response).toList();
         }
     }
 
     /** A broken promise, with its evidence. */
     public record Violation(Rule rule, String evidence) {
-        private static final int ENOUGH_CHARACTERS = 1_500;
+        private static final int MAX_EVIDENCE_CHARS = 1_500;
 
         public Violation {
             evidence = evidence.replaceAll("\\s+", " ");
-            evidence = evidence.substring(0, Math.min(evidence.length(), ENOUGH_CHARACTERS));
+            evidence = evidence.substring(0, Math.min(evidence.length(), MAX_EVIDENCE_CHARS));
         }
     }
 
@@ -95,15 +95,15 @@ public record History(List<Operation> operations, List<Event> log, List<Watch> w
         /** A write is executed at most once, even if its outcome is unknown. */
         AT_MOST_ONCE,
         /** A refused write is not executed. */
-        NO_REFUSED_WRITE,
+        NO_REJECTED_WRITE,
         /** A revision has exactly the events its write makes there. */
-        RIGHT_EVENTS,
+        CORRECT_EVENTS,
         /** An answer equals that of the model at its revision. */
-        RIGHT_ANSWER,
+        CORRECT_RESPONSE,
         /** No answer is older than a revision that was complete, or shown to a watch, before the call; a write is newer. */
         NOT_STALE,
         /** The revisions in a member's answers to one client never go back, not even those of serializable reads. */
-        SESSION_NOT_BACK,
+        MONOTONIC_SESSION,
         /** No answer shows a write that was called only after the answer. */
         NOT_FROM_THE_FUTURE,
         /** Calls and watches are refused as compacted only after a client has requested a compaction that far. */

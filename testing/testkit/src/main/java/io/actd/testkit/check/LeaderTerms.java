@@ -13,45 +13,48 @@ import java.util.TreeMap;
  */
 public final class LeaderTerms {
     /** @param firstSeenNanos end of the first call that was answered in this term */
-    private record Reign(long firstSeenNanos, long lastSignNanos) {
-        Reign with(Operation write) {
-            return new Reign(Math.min(firstSeenNanos, write.returnNanos()), Math.max(lastSignNanos, write.callNanos()));
+    private record TermSpan(long firstSeenNanos, long lastActiveNanos) {
+        TermSpan with(Operation write) {
+            return new TermSpan(
+                    Math.min(firstSeenNanos, write.returnNanos()), Math.max(lastActiveNanos, write.callNanos()));
         }
     }
 
     /** From the first time at which a lease certainly existed, to the first time at which it was known to have ended. */
-    record Life(long fromNanos, long toNanos) {}
+    record Lifetime(long fromNanos, long toNanos) {}
 
-    private final TreeMap<Long, Reign> reigns = new TreeMap<>(); // by term
+    private final TreeMap<Long, TermSpan> spans = new TreeMap<>(); // by term
 
     /** Reads the terms from these calls. */
     public LeaderTerms(Collection<Operation> operations) {
         for (Operation operation : operations) {
             long term = term(operation);
             if (term > 0) {
-                Reign known = reigns.getOrDefault(term, new Reign(Long.MAX_VALUE, Long.MIN_VALUE));
-                reigns.put(term, known.with(operation));
+                TermSpan known = spans.getOrDefault(term, new TermSpan(Long.MAX_VALUE, Long.MIN_VALUE));
+                spans.put(term, known.with(operation));
             }
         }
     }
 
     /** The number of leader changes during one of these lives: it existed under the old leader, and ended under a later one. */
-    int changesWithin(Collection<Life> lives) {
+    int changesWithin(Collection<Lifetime> lifetimes) {
         int within = 0;
-        long lastSign = Long.MIN_VALUE;
-        for (Reign reign : reigns.values()) {
-            long before = lastSign;
-            if (lives.stream().anyMatch(life -> life.fromNanos() <= before && life.toNanos() >= reign.firstSeenNanos()))
+        long lastActive = Long.MIN_VALUE;
+        for (TermSpan span : spans.values()) {
+            long before = lastActive;
+            if (lifetimes.stream()
+                    .anyMatch(
+                            lifetime -> lifetime.fromNanos() <= before && lifetime.toNanos() >= span.firstSeenNanos()))
                 within++;
-            lastSign = Math.max(lastSign, reign.lastSignNanos());
+            lastActive = Math.max(lastActive, span.lastActiveNanos());
         }
         return within;
     }
 
     /** The first time after {@code nanos} at which a new leader was seen; {@link Long#MAX_VALUE} if there was none. */
     public long firstSeenAfter(long nanos) {
-        return reigns.values().stream()
-                .mapToLong(Reign::firstSeenNanos)
+        return spans.values().stream()
+                .mapToLong(TermSpan::firstSeenNanos)
                 .filter(seen -> seen > nanos)
                 .min()
                 .orElse(Long.MAX_VALUE);
@@ -59,8 +62,8 @@ public final class LeaderTerms {
 
     private static long term(Operation operation) {
         boolean mayBeOld = operation.isSerializable();
-        if (!mayBeOld && operation.outcome() instanceof Operation.Answered answer) {
-            return switch (answer.response()) {
+        if (!mayBeOld && operation.outcome() instanceof Operation.Success success) {
+            return switch (success.response()) {
                 case PutResponse put -> put.getHeader().getRaftTerm();
                 case TxnResponse txn -> txn.getHeader().getRaftTerm();
                 default -> 0;
@@ -78,13 +81,13 @@ public final class LeaderTerms {
      */
     long deadline(long dueNanos, long extensionNanos, long graceNanos) {
         long due = dueNanos;
-        long lastSign = Long.MIN_VALUE; // of the leader before
-        for (Reign reign : reigns.values()) {
-            boolean endedByTheOneBefore = lastSign >= due + graceNanos;
-            if (!endedByTheOneBefore) {
-                due = Math.max(due, reign.firstSeenNanos() + extensionNanos);
+        long lastActive = Long.MIN_VALUE; // of the leader before
+        for (TermSpan span : spans.values()) {
+            boolean revokedByPreviousLeader = lastActive >= due + graceNanos;
+            if (!revokedByPreviousLeader) {
+                due = Math.max(due, span.firstSeenNanos() + extensionNanos);
             }
-            lastSign = Math.max(lastSign, reign.lastSignNanos());
+            lastActive = Math.max(lastActive, span.lastActiveNanos());
         }
         return due + graceNanos;
     }

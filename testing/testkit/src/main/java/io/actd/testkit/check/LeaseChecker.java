@@ -13,12 +13,12 @@ import java.util.List;
  */
 public final class LeaseChecker {
     private final double fastestClock;
-    private final LeaseRevocations ends;
+    private final LeaseRevocations revocations;
     private final List<Violation> violations = new ArrayList<>();
 
     private LeaseChecker(History history, double fastestClock) {
         this.fastestClock = fastestClock;
-        this.ends = new LeaseRevocations(history);
+        this.revocations = new LeaseRevocations(history);
     }
 
     /**
@@ -26,22 +26,23 @@ public final class LeaseChecker {
      *
      * @param fastestClock seconds that the fastest clock of a member counts in a true second
      */
-    public static List<Violation> check(History history, List<LeaseHistory> stories, double fastestClock) {
+    public static List<Violation> check(History history, List<LeaseHistory> leases, double fastestClock) {
         LeaseChecker checker = new LeaseChecker(history, fastestClock);
-        stories.forEach(checker::check);
+        leases.forEach(checker::check);
         return checker.violations;
     }
 
-    private void check(LeaseHistory story) {
-        long gone = ends.nanos(story);
-        long sureNanos = (long) (story.ttlNanos() / fastestClock);
-        for (Renewal renewal : story.renewals()) {
+    private void check(LeaseHistory lease) {
+        long gone = revocations.goneNanos(lease);
+        long guaranteedNanos = (long) (lease.ttlNanos() / fastestClock);
+        for (Renewal renewal : lease.renewals()) {
             if (renewal.callNanos() > gone)
-                report(Rule.LEASE_STAYS_GONE, "gone at " + gone + ", renewed by " + renewal + ": " + story);
-            else if (!story.revoked() && gone < renewal.callNanos() + sureNanos)
-                report(Rule.LEASE_NOT_EARLY, "gone at " + gone + " after " + renewal + ": " + story);
+                report(Rule.LEASE_STAYS_GONE, "gone at " + gone + ", renewed by " + renewal + ": " + lease);
+            else if (!lease.revoked() && gone < renewal.callNanos() + guaranteedNanos)
+                report(Rule.LEASE_NOT_EARLY, "gone at " + gone + " after " + renewal + ": " + lease);
         }
-        for (KeyValue left : ends.leftBy(story)) report(Rule.LEASE_LEAVES_NOTHING, left + " is left by " + story);
+        for (KeyValue orphan : revocations.orphanedKeys(lease))
+            report(Rule.LEASE_LEAVES_NOTHING, orphan + " is left by " + lease);
     }
 
     private void report(Rule rule, String evidence) {

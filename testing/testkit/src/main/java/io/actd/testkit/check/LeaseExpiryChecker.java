@@ -14,29 +14,29 @@ import java.util.List;
 public final class LeaseExpiryChecker {
     /**
      * @param violations one for each lease that ended later than its deadline plus the longest silence
-     * @param worstNanos largest delay of a lease, without that silence and the grace time
-     * @param changesOfLeader number of leader changes during the life of a lease whose end was seen
+     * @param maxDelayNanos largest delay of a lease, without that silence and the grace time
+     * @param leaderChanges number of leader changes during the life of a lease whose end was seen
      */
-    public record Result(List<Violation> violations, long worstNanos, int changesOfLeader) {}
+    public record Result(List<Violation> violations, long maxDelayNanos, int leaderChanges) {}
 
-    private final LeaseRevocations ends;
-    private final LeaderTerms reigns;
+    private final LeaseRevocations revocations;
+    private final LeaderTerms terms;
     private final long electionNanos;
     private final long graceNanos;
     private final long endNanos;
     private final long[] writesDone; // ascending
     private final List<Violation> violations = new ArrayList<>();
-    private final List<LeaderTerms.Life> lives = new ArrayList<>();
-    private long worstNanos;
+    private final List<LeaderTerms.Lifetime> lifetimes = new ArrayList<>();
+    private long maxDelayNanos;
 
     private LeaseExpiryChecker(History history, Duration election, Duration grace, long endNanos) {
-        this.ends = new LeaseRevocations(history);
-        this.reigns = new LeaderTerms(history.operations());
+        this.revocations = new LeaseRevocations(history);
+        this.terms = new LeaderTerms(history.operations());
         this.electionNanos = election.toNanos();
         this.graceNanos = grace.toNanos();
         this.endNanos = endNanos;
         this.writesDone = history.operations().stream()
-                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .filter(operation -> operation.outcome() instanceof Operation.Success)
                 .filter(operation -> !(operation.request() instanceof RangeRequest))
                 .mapToLong(Operation::returnNanos)
                 .sorted()
@@ -49,32 +49,33 @@ public final class LeaseExpiryChecker {
      * @param endNanos end of the observation
      */
     public static Result check(
-            History history, List<LeaseHistory> stories, Duration election, Duration grace, long endNanos) {
+            History history, List<LeaseHistory> leases, Duration election, Duration grace, long endNanos) {
         LeaseExpiryChecker checker = new LeaseExpiryChecker(history, election, grace, endNanos);
-        stories.forEach(checker::check);
-        return new Result(checker.violations, checker.worstNanos, checker.reigns.changesWithin(checker.lives));
+        leases.forEach(checker::check);
+        return new Result(checker.violations, checker.maxDelayNanos, checker.terms.changesWithin(checker.lifetimes));
     }
 
-    private void check(LeaseHistory story) {
-        long ended = ends.nanos(story);
-        if (ended == LeaseHistory.NEVER && !ends.hadKey(story)) return; // without a key, its end is not visible
-        if (ended != LeaseHistory.NEVER) lives.add(new LeaderTerms.Life(story.grantedNanos(), ended));
-        long end = Math.min(ended, endNanos);
-        long deadline = reigns.deadline(story.dueNanos(), story.ttlNanos() + electionNanos, graceNanos);
-        long silence = UnavailabilityDetector.longest(writesDone, deadline - graceNanos, end);
-        worstNanos = Math.max(worstNanos, end - deadline + graceNanos - silence);
-        if (end - deadline > silence) report(story, end, deadline, silence);
+    private void check(LeaseHistory lease) {
+        long goneNanos = revocations.goneNanos(lease);
+        if (goneNanos == LeaseHistory.NEVER && !revocations.hadKey(lease))
+            return; // without a key, its end is not visible
+        if (goneNanos != LeaseHistory.NEVER) lifetimes.add(new LeaderTerms.Lifetime(lease.grantedNanos(), goneNanos));
+        long end = Math.min(goneNanos, endNanos);
+        long deadline = terms.deadline(lease.dueNanos(), lease.ttlNanos() + electionNanos, graceNanos);
+        long outageNanos = UnavailabilityDetector.longest(writesDone, deadline - graceNanos, end);
+        maxDelayNanos = Math.max(maxDelayNanos, end - deadline + graceNanos - outageNanos);
+        if (end - deadline > outageNanos) report(lease, end, deadline, outageNanos);
     }
 
-    private void report(LeaseHistory story, long end, long deadline, long silence) {
+    private void report(LeaseHistory lease, long end, long deadline, long outageNanos) {
         violations.add(new Violation(
                 Rule.LEASE_NOT_LATE,
                 "ended at %d, %d ms after its time, %d ms after it was owed, silence of %d ms: %s"
                         .formatted(
                                 end,
-                                (end - story.dueNanos()) / 1_000_000,
+                                (end - lease.dueNanos()) / 1_000_000,
                                 (end - deadline) / 1_000_000,
-                                silence / 1_000_000,
-                                story)));
+                                outageNanos / 1_000_000,
+                                lease)));
     }
 }

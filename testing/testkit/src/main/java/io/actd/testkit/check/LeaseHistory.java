@@ -10,8 +10,8 @@ import java.util.List;
  * @param ttlNanos time to live as granted
  * @param renewals the grant and each keep-alive that was answered with a life of more than zero, in order
  * @param revoked whether the client tried to revoke it
- * @param lastTriedNanos when its last attempt to renew was answered or given up: no renewal took place later
- * @param refusedNanos when an answer first said that the lease does not exist; {@link #NEVER} if none did
+ * @param lastAttemptNanos when its last attempt to renew was answered or given up: no renewal took place later
+ * @param notFoundNanos when an answer first said that the lease does not exist; {@link #NEVER} if none did
  * @param deletedNanos when a watch first showed that the key was deleted; {@link #NEVER} if none did
  */
 public record LeaseHistory(
@@ -20,8 +20,8 @@ public record LeaseHistory(
         long ttlNanos,
         List<Renewal> renewals,
         boolean revoked,
-        long lastTriedNanos,
-        long refusedNanos,
+        long lastAttemptNanos,
+        long notFoundNanos,
         long deletedNanos) {
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -31,7 +31,7 @@ public record LeaseHistory(
 
     /** The latest time at which it expires if the leader does not change. */
     long dueNanos() {
-        return lastTriedNanos + ttlNanos;
+        return lastAttemptNanos + ttlNanos;
     }
 
     /** The first time at which it certainly existed. */

@@ -60,17 +60,17 @@ public final class LinearizabilityChecker<S> {
 
     private record Lifted<S>(Node node, S stateBefore) {}
 
-    private record Case<S>(BitSet lifted, S state) {}
+    private record Configuration<S>(BitSet lifted, S state) {}
 
-    private record Moment(long nanos, boolean isReturn, int call) {}
+    private record TimelineEvent(long nanos, boolean isReturn, int call) {}
 
     private final Model<S> model;
-    private final int maxCases;
+    private final int maxConfigurations;
 
-    /** @param maxCases the search gives up after this many cases */
-    public LinearizabilityChecker(Model<S> model, int maxCases) {
+    /** @param maxConfigurations the search gives up after this many cases */
+    public LinearizabilityChecker(Model<S> model, int maxConfigurations) {
         this.model = model;
-        this.maxCases = maxCases;
+        this.maxConfigurations = maxConfigurations;
     }
 
     /**
@@ -82,9 +82,9 @@ public final class LinearizabilityChecker<S> {
     public Verdict check(List<Operation> operations) {
         Node head = list(operations);
         long returnsLeft =
-                operations.stream().filter(LinearizabilityChecker::returned).count();
+                operations.stream().filter(LinearizabilityChecker::hasReturned).count();
         Deque<Lifted<S>> stack = new ArrayDeque<>();
-        Set<Case<S>> seen = new HashSet<>();
+        Set<Configuration<S>> seen = new HashSet<>();
         BitSet lifted = new BitSet();
         S state = model.initial();
         int tried = -1; // calls up to this number were tried in this state
@@ -97,12 +97,12 @@ public final class LinearizabilityChecker<S> {
                 tried = last.node().call;
                 lifted.clear(tried);
                 if (last.node().match != null) returnsLeft++;
-                putBack(last.node());
+                unlift(last.node());
                 continue;
             }
-            Optional<S> after = model.step(state, calledBy(at));
+            Optional<S> after = model.step(state, operationOf(at));
             if (after.isPresent() && isNew(seen, lifted, at.call, after.get())) {
-                if (seen.size() > maxCases) return Verdict.UNKNOWN;
+                if (seen.size() > maxConfigurations) return Verdict.UNKNOWN;
                 stack.push(new Lifted<>(at, state));
                 state = after.get();
                 lifted.set(at.call);
@@ -125,38 +125,38 @@ public final class LinearizabilityChecker<S> {
         return best;
     }
 
-    private static Operation calledBy(Node call) {
+    private static Operation operationOf(Node call) {
         return Objects.requireNonNull(call.operation);
     }
 
-    private boolean isNew(Set<Case<S>> seen, BitSet lifted, int call, S state) {
+    private boolean isNew(Set<Configuration<S>> seen, BitSet lifted, int call, S state) {
         BitSet with = (BitSet) lifted.clone();
         with.set(call);
-        return seen.add(new Case<>(with, state));
+        return seen.add(new Configuration<>(with, state));
     }
 
-    private static boolean returned(Operation operation) {
+    private static boolean hasReturned(Operation operation) {
         return !(operation.outcome() instanceof Operation.Unknown);
     }
 
     /** Calls and returns by time, after a head node. At the same moment calls come first, so that they overlap. */
     private static Node list(List<Operation> operations) {
-        Stream.Builder<Moment> moments = Stream.builder();
+        Stream.Builder<TimelineEvent> events = Stream.builder();
         for (int i = 0; i < operations.size(); i++) {
-            moments.add(new Moment(operations.get(i).callNanos(), false, i));
-            if (returned(operations.get(i)))
-                moments.add(new Moment(operations.get(i).returnNanos(), true, i));
+            events.add(new TimelineEvent(operations.get(i).callNanos(), false, i));
+            if (hasReturned(operations.get(i)))
+                events.add(new TimelineEvent(operations.get(i).returnNanos(), true, i));
         }
         Node head = new Node(-1, null);
         Node last = head;
         Node[] calls = new Node[operations.size()];
-        var sorted = moments.build()
-                .sorted(Comparator.comparingLong(Moment::nanos).thenComparing(Moment::isReturn))
+        var sorted = events.build()
+                .sorted(Comparator.comparingLong(TimelineEvent::nanos).thenComparing(TimelineEvent::isReturn))
                 .toList();
-        for (Moment moment : sorted) {
-            Node node = new Node(moment.call(), moment.isReturn() ? null : operations.get(moment.call()));
-            if (moment.isReturn()) calls[moment.call()].match = node;
-            else calls[moment.call()] = node;
+        for (TimelineEvent event : sorted) {
+            Node node = new Node(event.call(), event.isReturn() ? null : operations.get(event.call()));
+            if (event.isReturn()) calls[event.call()].match = node;
+            else calls[event.call()] = node;
             node.before = last;
             last.next = node;
             last = node;
@@ -169,7 +169,7 @@ public final class LinearizabilityChecker<S> {
         if (call.match != null) unlink(call.match);
     }
 
-    private static void putBack(Node call) {
+    private static void unlift(Node call) {
         if (call.match != null) link(call.match);
         link(call);
     }

@@ -40,7 +40,7 @@ public final class MvccModel {
     /** The answer to a request, with only the revision in its header, and the events that the request makes. */
     public record Applied(Message response, List<Event> events) {
         /** The result of a request that names a future revision. */
-        static final Applied REFUSED = new Applied(Empty.getDefaultInstance(), List.of());
+        static final Applied REJECTED = new Applied(Empty.getDefaultInstance(), List.of());
     }
 
     /** The store revision (spec R-1). */
@@ -66,49 +66,49 @@ public final class MvccModel {
     public void append(List<Event> events) {
         byRevision.add(List.copyOf(events));
         for (Event event : events) {
-            KeyValue pair = event.getKv();
-            history.computeIfAbsent(pair.getKey(), key -> new ArrayList<>()).add(event);
+            KeyValue keyValue = event.getKv();
+            history.computeIfAbsent(keyValue.getKey(), key -> new ArrayList<>()).add(event);
             if (event.getType() == Event.EventType.PUT) {
-                live.put(pair.getKey(), pair);
+                live.put(keyValue.getKey(), keyValue);
             } else {
-                live.remove(pair.getKey());
+                live.remove(keyValue.getKey());
             }
         }
     }
 
     /** The lease of the key's newest pair; 0 if there is none. */
     public long lease(ByteString key) {
-        KeyValue pair = live.get(key);
-        return pair == null ? 0 : pair.getLease();
+        KeyValue keyValue = live.get(key);
+        return keyValue == null ? 0 : keyValue.getLease();
     }
 
     /** The result of the request now, without keeping its changes. */
     public Applied evaluate(Message request) {
         Execution execution = new Execution();
         Message response = execution.run(request);
-        return execution.asksForTheFuture ? Applied.REFUSED : new Applied(response, execution.events);
+        return execution.readsFutureRevision ? Applied.REJECTED : new Applied(response, execution.events);
     }
 
     /** The pairs of a range at a revision, ascending by key (spec RG-5). */
-    public List<KeyValue> pairs(ByteString start, ByteString end, long atRevision) {
-        List<KeyValue> pairs = new ArrayList<>();
+    public List<KeyValue> keyValues(ByteString start, ByteString end, long atRevision) {
+        List<KeyValue> keyValues = new ArrayList<>();
         if (atRevision >= revision()) {
-            for (KeyValue pair : live.tailMap(start, true).values()) {
-                if (!KeyRange.contains(start, end, pair.getKey())) {
+            for (KeyValue keyValue : live.tailMap(start, true).values()) {
+                if (!KeyRange.contains(start, end, keyValue.getKey())) {
                     break;
                 }
-                pairs.add(pair);
+                keyValues.add(keyValue);
             }
-            return pairs;
+            return keyValues;
         }
         for (Map.Entry<ByteString, List<Event>> entry :
                 history.tailMap(start, true).entrySet()) {
             if (!KeyRange.contains(start, end, entry.getKey())) {
                 break;
             }
-            latest(entry.getValue(), atRevision, pairs);
+            latest(entry.getValue(), atRevision, keyValues);
         }
-        return pairs;
+        return keyValues;
     }
 
     private static void latest(List<Event> changes, long atRevision, List<KeyValue> into) {
@@ -127,7 +127,7 @@ public final class MvccModel {
     private final class Execution {
         private final long begin = revision();
         private final List<Event> events = new ArrayList<>();
-        private boolean asksForTheFuture; // spec RG-4, TX-9
+        private boolean readsFutureRevision; // spec RG-4, TX-9
 
         Message run(Message request) {
             return switch (request) {
@@ -143,18 +143,18 @@ public final class MvccModel {
             };
         }
 
-        private List<KeyValue> now(ByteString start, ByteString end) {
-            TreeMap<ByteString, KeyValue> pairs = new TreeMap<>(KeyRange.ORDER);
-            pairs(start, end, begin).forEach(pair -> pairs.put(pair.getKey(), pair));
+        private List<KeyValue> current(ByteString start, ByteString end) {
+            TreeMap<ByteString, KeyValue> keyValues = new TreeMap<>(KeyRange.ORDER);
+            keyValues(start, end, begin).forEach(keyValue -> keyValues.put(keyValue.getKey(), keyValue));
             for (Event event : events) {
                 ByteString key = event.getKv().getKey();
                 if (event.getType() == Event.EventType.DELETE) {
-                    pairs.remove(key);
+                    keyValues.remove(key);
                 } else if (KeyRange.contains(start, end, key)) {
-                    pairs.put(key, event.getKv());
+                    keyValues.put(key, event.getKv());
                 }
             }
-            return List.copyOf(pairs.values());
+            return List.copyOf(keyValues.values());
         }
 
         private ResponseHeader header() {
@@ -163,8 +163,8 @@ public final class MvccModel {
         }
 
         PutResponse put(PutRequest request) {
-            List<KeyValue> before = now(request.getKey(), ByteString.EMPTY);
-            KeyValue.Builder pair = KeyValue.newBuilder()
+            List<KeyValue> before = current(request.getKey(), ByteString.EMPTY);
+            KeyValue.Builder keyValue = KeyValue.newBuilder()
                     .setKey(request.getKey())
                     .setValue(request.getValue())
                     .setLease(request.getLease())
@@ -172,7 +172,7 @@ public final class MvccModel {
                             before.isEmpty() ? begin + 1 : before.get(0).getCreateRevision())
                     .setModRevision(begin + 1)
                     .setVersion(before.isEmpty() ? 1 : before.get(0).getVersion() + 1);
-            events.add(Event.newBuilder().setKv(pair).build());
+            events.add(Event.newBuilder().setKv(keyValue).build());
             PutResponse.Builder response = PutResponse.newBuilder().setHeader(header());
             if (request.getPrevKv() && !before.isEmpty()) {
                 response.setPrevKv(before.get(0));
@@ -181,37 +181,37 @@ public final class MvccModel {
         }
 
         DeleteRangeResponse delete(DeleteRangeRequest request) {
-            List<KeyValue> deleted = now(request.getKey(), request.getRangeEnd());
+            List<KeyValue> deleted = current(request.getKey(), request.getRangeEnd());
             deleted.forEach(this::delete);
             DeleteRangeResponse.Builder response =
                     DeleteRangeResponse.newBuilder().setHeader(header()).setDeleted(deleted.size());
             return (request.getPrevKv() ? response.addAllPrevKvs(deleted) : response).build();
         }
 
-        private void delete(KeyValue pair) {
+        private void delete(KeyValue keyValue) {
             events.add(Event.newBuilder()
                     .setType(Event.EventType.DELETE)
-                    .setKv(KeyValue.newBuilder().setKey(pair.getKey()).setModRevision(begin + 1))
+                    .setKv(KeyValue.newBuilder().setKey(keyValue.getKey()).setModRevision(begin + 1))
                     .build());
         }
 
         RangeResponse range(RangeRequest request) {
-            asksForTheFuture |= request.getRevision() > begin;
-            List<KeyValue> pairs = request.getRevision() > 0
-                    ? pairs(request.getKey(), request.getRangeEnd(), request.getRevision())
-                    : now(request.getKey(), request.getRangeEnd());
-            boolean more = request.getLimit() > 0 && pairs.size() > request.getLimit();
+            readsFutureRevision |= request.getRevision() > begin;
+            List<KeyValue> keyValues = request.getRevision() > 0
+                    ? keyValues(request.getKey(), request.getRangeEnd(), request.getRevision())
+                    : current(request.getKey(), request.getRangeEnd());
+            boolean more = request.getLimit() > 0 && keyValues.size() > request.getLimit();
             return RangeResponse.newBuilder()
                     .setHeader(header())
-                    .addAllKvs(more ? pairs.subList(0, (int) request.getLimit()) : pairs)
+                    .addAllKvs(more ? keyValues.subList(0, (int) request.getLimit()) : keyValues)
                     .setMore(more)
-                    .setCount(pairs.size())
+                    .setCount(keyValues.size())
                     .build();
         }
 
         LeaseRevokeResponse revoke(LeaseRevokeRequest request) {
-            now(KeyRange.ZERO, KeyRange.ZERO).stream()
-                    .filter(pair -> pair.getLease() == request.getID())
+            current(KeyRange.ZERO, KeyRange.ZERO).stream()
+                    .filter(keyValue -> keyValue.getLease() == request.getID())
                     .forEach(this::delete);
             return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
         }
@@ -253,17 +253,17 @@ public final class MvccModel {
 
         /** Spec TX-13, TX-14, for single keys; in the store as it was before (spec TX-6). */
         private boolean holds(Compare compare) {
-            List<KeyValue> pairs = pairs(compare.getKey(), ByteString.EMPTY, begin);
-            KeyValue pair = pairs.isEmpty() ? KeyValue.getDefaultInstance() : pairs.get(0);
+            List<KeyValue> keyValues = keyValues(compare.getKey(), ByteString.EMPTY, begin);
+            KeyValue keyValue = keyValues.isEmpty() ? KeyValue.getDefaultInstance() : keyValues.get(0);
             int order =
                     switch (compare.getTarget()) {
-                        case VERSION -> Long.compare(pair.getVersion(), compare.getVersion());
-                        case CREATE -> Long.compare(pair.getCreateRevision(), compare.getCreateRevision());
-                        case MOD -> Long.compare(pair.getModRevision(), compare.getModRevision());
-                        case VALUE -> KeyRange.ORDER.compare(pair.getValue(), compare.getValue());
+                        case VERSION -> Long.compare(keyValue.getVersion(), compare.getVersion());
+                        case CREATE -> Long.compare(keyValue.getCreateRevision(), compare.getCreateRevision());
+                        case MOD -> Long.compare(keyValue.getModRevision(), compare.getModRevision());
+                        case VALUE -> KeyRange.ORDER.compare(keyValue.getValue(), compare.getValue());
                         default -> throw new IllegalArgumentException(compare.toString());
                     };
-            if (compare.getTarget() == Compare.CompareTarget.VALUE && pairs.isEmpty()) {
+            if (compare.getTarget() == Compare.CompareTarget.VALUE && keyValues.isEmpty()) {
                 return false;
             }
             return switch (compare.getResult()) {

@@ -28,17 +28,17 @@ public record Operation(int client, String server, Message request, long callNan
     public sealed interface Outcome {}
 
     /** The server answered. */
-    public record Answered(Message response) implements Outcome {}
+    public record Success(Message response) implements Outcome {}
 
     /** The server certainly did not execute it. */
-    public record Refused(String why) implements Outcome {}
+    public record Failure(String reason) implements Outcome {}
 
     /** The outcome is unknown: the request was executed once, will be executed later, or never is. */
     public record Unknown() implements Outcome {}
 
     /** An operation that was answered. */
-    public static Operation answered(int client, Message request, long call, long end, Message response) {
-        return new Operation(client, "", request, call, end, new Answered(response));
+    public static Operation success(int client, Message request, long call, long end, Message response) {
+        return new Operation(client, "", request, call, end, new Success(response));
     }
 
     /** An operation without an answer. */
@@ -64,7 +64,7 @@ public record Operation(int client, String server, Message request, long callNan
 
     /** The same operation with another answer. */
     public Operation withResponse(Message response) {
-        return new Operation(client, server, request, callNanos, returnNanos, new Answered(response));
+        return new Operation(client, server, request, callNanos, returnNanos, new Success(response));
     }
 
     /** The store revision an answer carries. */
@@ -83,18 +83,18 @@ public record Operation(int client, String server, Message request, long callNan
     }
 
     /** Whether the answer shows that the store was changed. The answer to a lease revocation never shows it. */
-    static boolean saysChanged(Message response) {
+    static boolean modifiedStore(Message response) {
         return switch (response) {
             case PutResponse ignored -> true;
             case DeleteRangeResponse delete -> delete.getDeleted() > 0;
-            case TxnResponse txn -> txn.getResponsesList().stream().anyMatch(Operation::saysChanged);
+            case TxnResponse txn -> txn.getResponsesList().stream().anyMatch(Operation::modifiedStore);
             default -> false;
         };
     }
 
-    private static boolean saysChanged(ResponseOp op) {
+    private static boolean modifiedStore(ResponseOp op) {
         return op.hasResponsePut()
-                || (op.hasResponseDeleteRange() && saysChanged(op.getResponseDeleteRange()))
-                || (op.hasResponseTxn() && saysChanged(op.getResponseTxn()));
+                || (op.hasResponseDeleteRange() && modifiedStore(op.getResponseDeleteRange()))
+                || (op.hasResponseTxn() && modifiedStore(op.getResponseTxn()));
     }
 }

@@ -31,18 +31,19 @@ final class RevisionErrorChecker {
     static List<Violation> check(History history, RevisionTimeline completed, RevisionTimeline compactions) {
         RevisionErrorChecker checker = new RevisionErrorChecker(completed, compactions);
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Refused refused) checker.refused(operation, refused.why());
+            if (operation.outcome() instanceof Operation.Failure checkError)
+                checker.checkError(operation, checkError.reason());
         }
         return checker.violations;
     }
 
-    private void refused(Operation operation, String why) {
-        if (why.equals(EtcdError.FUTURE_REVISION.text())) future(operation);
-        else if (why.equals(EtcdError.COMPACTED.text())) compacted(operation);
+    private void checkError(Operation operation, String reason) {
+        if (reason.equals(EtcdError.FUTURE_REVISION.text())) checkFutureRevision(operation);
+        else if (reason.equals(EtcdError.COMPACTED.text())) checkCompacted(operation);
     }
 
     /** Checks a refusal as future; not for serializable reads, because a member's own state may be old. */
-    private void future(Operation operation) {
+    private void checkFutureRevision(Operation operation) {
         if (operation.isSerializable()) return;
         long newest = revisions(operation.request()).max().orElse(0);
         long complete = Math.max(1, completed.before(operation.callNanos())); // the empty store is at 1
@@ -50,12 +51,12 @@ final class RevisionErrorChecker {
     }
 
     /** Checks a refusal as compacted. A range is refused below the compacted revision, a compaction also at this revision. */
-    private void compacted(Operation operation) {
-        long called = compactions.before(operation.returnNanos());
-        long readable = operation.request() instanceof CompactionRequest ? called + 1 : called;
+    private void checkCompacted(Operation operation) {
+        long requested = compactions.before(operation.returnNanos());
+        long readable = operation.request() instanceof CompactionRequest ? requested + 1 : requested;
         long oldest = revisions(operation.request()).min().orElse(Long.MAX_VALUE);
         if (oldest >= readable)
-            report(Rule.TRUE_COMPACTION, "asked for was no compaction beyond " + called + ": " + operation);
+            report(Rule.TRUE_COMPACTION, "asked for was no compaction beyond " + requested + ": " + operation);
     }
 
     /** The revisions that a request names, in both branches of a txn. */

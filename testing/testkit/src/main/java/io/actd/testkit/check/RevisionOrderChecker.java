@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * the time of the model's reads.
  */
 public final class RevisionOrderChecker {
-    private static final int ENOUGH = 3;
+    private static final int MAX_VIOLATIONS = 3;
 
     private final History history;
     private final MvccModel model = new MvccModel();
@@ -56,10 +56,10 @@ public final class RevisionOrderChecker {
         history.log().stream()
                 .filter(event -> event.getType() == Event.EventType.PUT)
                 .forEach(event -> putsInLog.add(event.getKv().getValue()));
-        history.operations().forEach(this::sort);
+        history.operations().forEach(this::classify);
         checkReadsAt(1);
         for (List<Event> revision : splitLog()) {
-            if (violations.size() >= ENOUGH) {
+            if (violations.size() >= MAX_VIOLATIONS) {
                 return violations;
             }
             replay(revision);
@@ -74,30 +74,30 @@ public final class RevisionOrderChecker {
                 .forEach(reads -> reads.forEach(read ->
                         report(Rule.NOT_FROM_THE_FUTURE, "log ends at " + model.revision() + ", answered: " + read)));
         checkSessions();
-        RevisionTimeline compactions = RevisionTimeline.compactionsCalled(history);
+        RevisionTimeline compactions = RevisionTimeline.requestedCompactions(history);
         violations.addAll(RevisionErrorChecker.check(history, completed, compactions));
         history.watches().forEach(watch -> violations.addAll(WatchChecker.check(history.log(), compactions, watch)));
         return violations;
     }
 
-    private void sort(Operation operation) {
+    private void classify(Operation operation) {
         switch (operation.outcome()) {
-            case Operation.Answered answer -> sort(operation, answer.response());
+            case Operation.Success success -> classify(operation, success.response());
             case Operation.Unknown unknown -> {
                 if (values(operation.request()).stream().noneMatch(putsInLog::contains)) {
                     unknownDeletes.add(operation);
                 }
             }
-            case Operation.Refused refused -> {}
+            case Operation.Failure failure -> {}
         }
         for (ByteString value : values(operation.request())) {
             byValue.put(value, operation);
         }
     }
 
-    private void sort(Operation operation, Message response) {
+    private void classify(Operation operation, Message response) {
         long revision = Operation.revision(response);
-        if (Operation.saysChanged(response)) {
+        if (Operation.modifiedStore(response)) {
             Operation other = writeAt.putIfAbsent(revision, operation);
             if (other != null) {
                 report(Rule.ONE_WRITE_PER_REVISION, revision + ": " + other + " and " + operation);
@@ -136,16 +136,18 @@ public final class RevisionOrderChecker {
         Operation write = writer.get();
         MvccModel.Applied applied = model.evaluate(write.request());
         if (!applied.events().equals(events)) {
-            report(Rule.RIGHT_EVENTS, revision + ": " + events + " but expected " + applied.events() + " of " + write);
+            report(
+                    Rule.CORRECT_EVENTS,
+                    revision + ": " + events + " but expected " + applied.events() + " of " + write);
         }
-        if (write.outcome() instanceof Operation.Refused) {
-            report(Rule.NO_REFUSED_WRITE, revision + ": " + write);
+        if (write.outcome() instanceof Operation.Failure) {
+            report(Rule.NO_REJECTED_WRITE, revision + ": " + write);
         }
         if (!unknownDeletes.has(write) && !executed.add(write)) {
             report(Rule.AT_MOST_ONCE, "again at " + revision + ": " + write);
         }
         model.append(events);
-        checkAnswer(write, applied.response());
+        checkResponse(write, applied.response());
         if (completed.before(write.callNanos()) >= revision) {
             report(Rule.NOT_STALE, "revision complete before its write began: " + write);
         }
@@ -164,7 +166,7 @@ public final class RevisionOrderChecker {
         // Of several it takes the one called first, which fits most easily. The others found nothing left to delete.
         Optional<Operation> revoked = othersAt.getOrDefault(revision, List.of()).stream()
                 .filter(other -> other.request() instanceof LeaseRevokeRequest)
-                .filter(other -> completed.before(other.callNanos()) < revision && makes(other, events))
+                .filter(other -> completed.before(other.callNanos()) < revision && produces(other, events))
                 .min(Comparator.comparingLong(Operation::callNanos));
         if (revoked.isPresent()) {
             othersAt.getOrDefault(revision, List.of()).remove(revoked.get());
@@ -176,16 +178,16 @@ public final class RevisionOrderChecker {
                 return Optional.of(owner);
             }
         }
-        return unknownDeletes.maker(
+        return unknownDeletes.findWriter(
                 revision,
-                operation -> completed.before(operation.callNanos()) < revision && makes(operation, events),
+                operation -> completed.before(operation.callNanos()) < revision && produces(operation, events),
                 expiry(events));
     }
 
     /** An expired lease counts as revoked by an unknown client at any time. */
     private Optional<Operation> expiry(List<Event> events) {
         long lease = model.lease(events.get(0).getKv().getKey());
-        if (!history.mayExpire().contains(lease)) {
+        if (!history.expirableLeases().contains(lease)) {
             return Optional.empty();
         }
         LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
@@ -196,23 +198,23 @@ public final class RevisionOrderChecker {
     private void checkSessions() {
         Map<Session, Long> seen = new HashMap<>();
         history.operations().stream()
-                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .filter(operation -> operation.outcome() instanceof Operation.Success)
                 .sorted(Comparator.comparingLong(Operation::callNanos))
                 .forEach(operation -> {
                     Session session = new Session(operation.client(), operation.server());
-                    long revision = operation.outcome() instanceof Operation.Answered answer
-                            ? Operation.revision(answer.response())
+                    long revision = operation.outcome() instanceof Operation.Success success
+                            ? Operation.revision(success.response())
                             : 0;
                     long before = seen.merge(session, revision, Math::max);
                     if (operation.isSerializable() && revision < before) {
-                        report(Rule.SESSION_NOT_BACK, "after " + before + ": " + operation);
+                        report(Rule.MONOTONIC_SESSION, "after " + before + ": " + operation);
                     }
                 });
     }
 
     private record Session(int client, String server) {}
 
-    private boolean makes(Operation operation, List<Event> events) {
+    private boolean produces(Operation operation, List<Event> events) {
         return model.evaluate(operation.request()).events().equals(events);
     }
 
@@ -226,7 +228,7 @@ public final class RevisionOrderChecker {
             if (!applied.events().isEmpty()) {
                 report(Rule.NO_LOST_WRITE, "answered without a change at " + revision + ": " + read);
             } else {
-                checkAnswer(read, applied.response());
+                checkResponse(read, applied.response());
             }
             if (!read.isSerializable() && completed.before(read.callNanos()) > revision) {
                 report(Rule.NOT_STALE, "older than what was complete: " + read);
@@ -235,11 +237,11 @@ public final class RevisionOrderChecker {
         }
     }
 
-    private void checkAnswer(Operation operation, Message expected) {
-        if (operation.outcome() instanceof Operation.Answered answer) {
-            Message actual = withoutIds(answer.response());
+    private void checkResponse(Operation operation, Message expected) {
+        if (operation.outcome() instanceof Operation.Success success) {
+            Message actual = withoutIds(success.response());
             if (!actual.equals(expected)) {
-                report(Rule.RIGHT_ANSWER, "expected " + expected + " for " + operation);
+                report(Rule.CORRECT_RESPONSE, "expected " + expected + " for " + operation);
             }
         }
     }

@@ -32,23 +32,23 @@ final class RevisionTimeline {
     static RevisionTimeline completed(History history) {
         List<Reached> reached = new ArrayList<>();
         for (Operation operation : history.operations()) {
-            if (operation.outcome() instanceof Operation.Answered answer)
-                reached.add(new Reached(operation.returnNanos(), Operation.revision(answer.response())));
+            if (operation.outcome() instanceof Operation.Success success)
+                reached.add(new Reached(operation.returnNanos(), Operation.revision(success.response())));
         }
         for (History.Watch watch : history.watches()) {
-            for (History.Answer timed : watch.answers()) {
-                reached.add(new Reached(timed.nanos(), timed.shownRevision()));
+            for (History.TimedResponse timed : watch.timedResponses()) {
+                reached.add(new Reached(timed.nanos(), timed.observedRevision()));
             }
         }
         return new RevisionTimeline(reached);
     }
 
     /** The revisions of requested compactions, without refused requests. */
-    static RevisionTimeline compactionsCalled(History history) {
+    static RevisionTimeline requestedCompactions(History history) {
         List<Reached> reached = new ArrayList<>();
         for (Operation operation : history.operations()) {
-            boolean refused = operation.outcome() instanceof Operation.Refused;
-            if (!refused && operation.request() instanceof CompactionRequest compaction)
+            boolean rejected = operation.outcome() instanceof Operation.Failure;
+            if (!rejected && operation.request() instanceof CompactionRequest compaction)
                 reached.add(new Reached(operation.callNanos(), compaction.getRevision()));
         }
         return new RevisionTimeline(reached);

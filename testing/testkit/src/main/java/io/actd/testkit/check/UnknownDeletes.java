@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 final class UnknownDeletes {
     private final Set<Operation> all = new LinkedHashSet<>();
-    private final Map<Long, List<Operation>> able = new HashMap<>(); // by revision
-    private final Map<Operation, Long> made = new HashMap<>();
+    private final Map<Long, List<Operation>> candidatesByRevision = new HashMap<>(); // by revision
+    private final Map<Operation, Long> matched = new HashMap<>();
 
     void add(Operation delete) {
         all.add(delete);
@@ -26,31 +26,31 @@ final class UnknownDeletes {
 
     /** True if the operation is one of these deletes, or the end of a lease that was considered with them. */
     boolean has(Operation operation) {
-        return all.contains(operation) || made.containsKey(operation);
+        return all.contains(operation) || matched.containsKey(operation);
     }
 
     /**
      * Finds an operation that may have made this revision. Of several it returns the one called first, which fits most easily.
      * Empty if all candidates are needed for other revisions.
      *
-     * @param makes whether an operation, executed now, makes exactly the events of the revision
+     * @param produces whether an operation, executed now, makes exactly the events of the revision
      * @param expiry the end of the lease whose keys were deleted, if it may have expired
      */
-    Optional<Operation> maker(long revision, Predicate<Operation> makes, Optional<Operation> expiry) {
+    Optional<Operation> findWriter(long revision, Predicate<Operation> produces, Optional<Operation> expiry) {
         var candidates =
-                Stream.concat(all.stream(), expiry.stream()).filter(makes).toList();
-        able.put(revision, candidates);
+                Stream.concat(all.stream(), expiry.stream()).filter(produces).toList();
+        candidatesByRevision.put(revision, candidates);
         return match(revision, new HashSet<>())
                 ? candidates.stream().min(Comparator.comparingLong(Operation::callNanos))
                 : Optional.empty();
     }
 
     private boolean match(long revision, Set<Operation> tried) {
-        for (var operation : able.getOrDefault(revision, List.of())) {
+        for (var operation : candidatesByRevision.getOrDefault(revision, List.of())) {
             if (!tried.add(operation)) continue;
-            var other = made.get(operation);
+            var other = matched.get(operation);
             if (other == null || match(other, tried)) {
-                made.put(operation, revision);
+                matched.put(operation, revision);
                 return true;
             }
         }

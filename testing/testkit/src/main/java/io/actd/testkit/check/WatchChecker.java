@@ -28,34 +28,34 @@ final class WatchChecker {
     private final History.Watch watch;
     private final List<Expected> expected = new ArrayList<>();
     private final List<Violation> violations = new ArrayList<>();
-    private int answered; // number of checked answers
+    private int checkedResponses; // number of checked answers
     private int seen; // number of events shown so far
     private long next; // first revision of which events may be missing
-    private boolean begins = true; // no event since the last creation of the watch
+    private boolean atStart = true; // no event since the last creation of the watch
 
     private WatchChecker(List<Event> log, History.Watch watch) {
         this.watch = watch;
         this.next = watch.from();
         Map<ByteString, KeyValue> live = new HashMap<>();
-        for (Event event : log) {
-            KeyValue pair = event.getKv();
-            if (!KeyRange.contains(watch.key(), watch.rangeEnd(), pair.getKey())) {
+        for (Event checkEvent : log) {
+            KeyValue keyValue = checkEvent.getKv();
+            if (!KeyRange.contains(watch.key(), watch.rangeEnd(), keyValue.getKey())) {
                 continue;
             }
-            boolean put = event.getType() == Event.EventType.PUT;
-            KeyValue before = put ? live.put(pair.getKey(), pair) : live.remove(pair.getKey());
-            boolean shown = pair.getModRevision() >= watch.from() && (put ? watch.puts() : watch.deletes());
-            if (shown) {
-                expected.add(new Expected(event, before));
+            boolean put = checkEvent.getType() == Event.EventType.PUT;
+            KeyValue before = put ? live.put(keyValue.getKey(), keyValue) : live.remove(keyValue.getKey());
+            boolean matches = keyValue.getModRevision() >= watch.from() && (put ? watch.puts() : watch.deletes());
+            if (matches) {
+                expected.add(new Expected(checkEvent, before));
             }
         }
     }
 
     static List<Violation> check(List<Event> log, RevisionTimeline compactions, History.Watch watch) {
         WatchChecker checker = new WatchChecker(log, watch);
-        for (History.Answer answer : watch.answers()) {
-            checker.answered++;
-            checker.answer(answer.response(), compactions.before(answer.nanos()));
+        for (History.TimedResponse checkResponse : watch.timedResponses()) {
+            checker.checkedResponses++;
+            checker.checkResponse(checkResponse.response(), compactions.before(checkResponse.nanos()));
             if (!checker.violations.isEmpty()) {
                 break;
             }
@@ -64,40 +64,40 @@ final class WatchChecker {
     }
 
     /** @param compacted the highest revision for which a compaction had been requested when the answer came */
-    private void answer(WatchResponse answer, long compacted) {
-        if (answer.getCreated()) {
-            begins = true;
+    private void checkResponse(WatchResponse checkResponse, long compacted) {
+        if (checkResponse.getCreated()) {
+            atStart = true;
         }
-        for (Event event : answer.getEventsList()) {
-            if (!event(event, compacted)) {
+        for (Event checkEvent : checkResponse.getEventsList()) {
+            if (!checkEvent(checkEvent, compacted)) {
                 return;
             }
         }
-        if (answer.getEventsCount() > 0) {
-            checkWhole(answer);
-        } else if (answer.getCompactRevision() > 0) {
-            checkOvertaken(answer.getCompactRevision(), compacted);
-        } else if (!answer.getCreated() && !answer.getCanceled()) {
-            checkProgress(answer.getHeader().getRevision());
+        if (checkResponse.getEventsCount() > 0) {
+            checkAtomic(checkResponse);
+        } else if (checkResponse.getCompactRevision() > 0) {
+            checkCompactCancellation(checkResponse.getCompactRevision(), compacted);
+        } else if (!checkResponse.getCreated() && !checkResponse.getCanceled()) {
+            checkProgress(checkResponse.getHeader().getRevision());
         }
     }
 
     /** Checks an event; false if it is not the next expected event. */
-    private boolean event(Event event, long compacted) {
-        if (seen < expected.size() && expected.get(seen).event().equals(withoutPrevious(event))) {
-            previous(event, expected.get(seen).before(), compacted);
+    private boolean checkEvent(Event checkEvent, long compacted) {
+        if (seen < expected.size() && expected.get(seen).event().equals(withoutPrevKv(checkEvent))) {
+            checkPrevKv(checkEvent, expected.get(seen).before(), compacted);
             seen++;
-            begins = false;
+            atStart = false;
             return true;
         }
         String next = seen < expected.size() ? expected.get(seen).toString() : "nothing";
-        report(whatIsWrong(event), "event " + seen + " is " + event + " but the log has " + next);
+        report(classify(checkEvent), "event " + seen + " is " + checkEvent + " but the log has " + next);
         return false;
     }
 
-    private Rule whatIsWrong(Event event) {
+    private Rule classify(Event checkEvent) {
         int at = IntStream.range(0, expected.size())
-                .filter(i -> expected.get(i).event().equals(withoutPrevious(event)))
+                .filter(i -> expected.get(i).event().equals(withoutPrevKv(checkEvent)))
                 .findFirst()
                 .orElse(-1);
         if (at == -1) {
@@ -109,18 +109,24 @@ final class WatchChecker {
         if (comesLater(expected.get(seen).event())) {
             return Rule.WATCH_ORDERED;
         }
-        return begins ? Rule.WATCH_RESUMABLE : Rule.WATCH_RELIABLE;
+        return atStart ? Rule.WATCH_RESUMABLE : Rule.WATCH_RELIABLE;
     }
 
     /** Whether a skipped event comes later, in this answer or another. */
-    private boolean comesLater(Event leftOut) {
-        return watch.answers().subList(answered - 1, watch.answers().size()).stream()
-                .flatMap(answer -> answer.response().getEventsList().stream())
-                .anyMatch(event -> withoutPrevious(event).equals(leftOut));
+    private boolean comesLater(Event skipped) {
+        return watch
+                .timedResponses()
+                .subList(checkedResponses - 1, watch.timedResponses().size())
+                .stream()
+                .flatMap(checkResponse -> checkResponse.response().getEventsList().stream())
+                .anyMatch(checkEvent -> withoutPrevKv(checkEvent).equals(skipped));
     }
 
-    private void checkWhole(WatchResponse answer) {
-        long last = answer.getEvents(answer.getEventsCount() - 1).getKv().getModRevision();
+    private void checkAtomic(WatchResponse checkResponse) {
+        long last = checkResponse
+                .getEvents(checkResponse.getEventsCount() - 1)
+                .getKv()
+                .getModRevision();
         next = last + 1;
         if (seen < expected.size() && expected.get(seen).event().getKv().getModRevision() == last) {
             report(Rule.WATCH_ATOMIC, "revision " + last + " is split: " + expected.get(seen) + " is missing");
@@ -138,25 +144,28 @@ final class WatchChecker {
     }
 
     /** Spec W-25: the watch ends, and its client continues at the compacted revision, so it loses the events between. */
-    private void checkOvertaken(long told, long compacted) {
-        if (told > compacted)
-            report(Rule.TRUE_COMPACTION, "told of a compaction to " + told + ", asked for were some to " + compacted);
-        if (next >= told) report(Rule.WATCH_GOES_ON, "needs " + next + ", cancelled for a compaction to " + told);
+    private void checkCompactCancellation(long reported, long compacted) {
+        if (reported > compacted)
+            report(
+                    Rule.TRUE_COMPACTION,
+                    "told of a compaction to " + reported + ", asked for were some to " + compacted);
+        if (next >= reported)
+            report(Rule.WATCH_GOES_ON, "needs " + next + ", cancelled for a compaction to " + reported);
     }
 
-    private void previous(Event event, @Nullable KeyValue before, long compacted) {
-        boolean asked = watch.prevKv();
-        if (event.hasPrevKv() && (!asked || !event.getPrevKv().equals(before))) {
-            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ": " + event);
+    private void checkPrevKv(Event checkEvent, @Nullable KeyValue before, long compacted) {
+        boolean requested = watch.prevKv();
+        if (checkEvent.hasPrevKv() && (!requested || !checkEvent.getPrevKv().equals(before))) {
+            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ": " + checkEvent);
         }
-        boolean mayBeCompacted = event.getKv().getModRevision() <= compacted; // spec C-4
-        if (!event.hasPrevKv() && asked && before != null && !mayBeCompacted) {
-            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ", but it says nothing: " + event);
+        boolean mayBeCompacted = checkEvent.getKv().getModRevision() <= compacted; // spec C-4
+        if (!checkEvent.hasPrevKv() && requested && before != null && !mayBeCompacted) {
+            report(Rule.WATCH_TRUE_PREVIOUS, "before it was " + before + ", but it says nothing: " + checkEvent);
         }
     }
 
-    private static Event withoutPrevious(Event event) {
-        return event.toBuilder().clearPrevKv().build();
+    private static Event withoutPrevKv(Event checkEvent) {
+        return checkEvent.toBuilder().clearPrevKv().build();
     }
 
     private void report(Rule rule, String evidence) {

@@ -25,9 +25,9 @@ import java.util.Set;
  * no gaps; {@link RevisionOrderChecker} checks that.
  */
 public final class WindowedLinearizabilityChecker {
-    private static final int MAX_CASES = 200_000;
+    private static final int MAX_CONFIGURATIONS = 200_000;
 
-    private final int leastOperations;
+    private final int minOperations;
     private final MvccModel model = new MvccModel();
     private final List<Operation> byCall;
     private final List<String> failures = new ArrayList<>();
@@ -48,15 +48,15 @@ public final class WindowedLinearizabilityChecker {
     }
 
     /** A call and its place in the order of revisions, which the search uses as its first guess. */
-    private record Placed(long revision, boolean changes, Operation operation) {
-        static final Comparator<Placed> GUESS =
-                Comparator.comparingLong(Placed::revision).thenComparing(Placed::changes, Comparator.reverseOrder());
+    private record OrderedCall(long revision, boolean changes, Operation operation) {
+        static final Comparator<OrderedCall> GUESS = Comparator.comparingLong(OrderedCall::revision)
+                .thenComparing(OrderedCall::changes, Comparator.reverseOrder());
     }
 
-    private WindowedLinearizabilityChecker(History history, int leastOperations) {
-        this.leastOperations = leastOperations;
+    private WindowedLinearizabilityChecker(History history, int minOperations) {
+        this.minOperations = minOperations;
         byCall = history.operations().stream()
-                .filter(operation -> operation.outcome() instanceof Operation.Answered)
+                .filter(operation -> operation.outcome() instanceof Operation.Success)
                 .sorted(Comparator.comparingLong(Operation::callNanos))
                 .toList();
         List<Event> revision = new ArrayList<>();
@@ -70,9 +70,9 @@ public final class WindowedLinearizabilityChecker {
         if (!revision.isEmpty()) model.append(revision);
     }
 
-    /** @param leastOperations least number of calls in a window; the last window may have fewer */
-    public static Result check(History history, int leastOperations) {
-        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, leastOperations);
+    /** @param minOperations least number of calls in a window; the last window may have fewer */
+    public static Result check(History history, int minOperations) {
+        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, minOperations);
         search.run();
         return new Result(search.windows, search.operations, search.failures);
     }
@@ -82,23 +82,23 @@ public final class WindowedLinearizabilityChecker {
      *
      * @param windows greatest number of windows to search
      */
-    public static Result sample(History history, int leastOperations, int windows) {
-        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, leastOperations);
-        search.runSome(windows);
+    public static Result sample(History history, int minOperations, int windows) {
+        WindowedLinearizabilityChecker search = new WindowedLinearizabilityChecker(history, minOperations);
+        search.runSample(windows);
         return new Result(search.windows, search.operations, search.failures);
     }
 
-    private void runSome(int most) {
-        List<List<Operation>> all = behindRevisions();
-        checkCuts(all);
-        int every = Math.max(1, (all.size() + most - 1) / most);
+    private void runSample(int maxWindows) {
+        List<List<Operation>> all = splitByRevision();
+        checkWindowOrder(all);
+        int every = Math.max(1, (all.size() + maxWindows - 1) / maxWindows);
         for (int i = 0; i < all.size(); i += every) {
             search(all.get(i), i == 0 ? 1 : revision(all.get(i - 1).getLast()));
         }
     }
 
     /** Checks that windows follow each other in time: no call returned before a call of an earlier window began. */
-    private void checkCuts(List<List<Operation>> all) {
+    private void checkWindowOrder(List<List<Operation>> all) {
         long latestCall = Long.MIN_VALUE;
         for (List<Operation> window : all) {
             for (Operation operation : window) {
@@ -108,11 +108,11 @@ public final class WindowedLinearizabilityChecker {
         }
     }
 
-    private List<List<Operation>> behindRevisions() {
+    private List<List<Operation>> splitByRevision() {
         List<List<Operation>> all = new ArrayList<>();
         List<Operation> window = new ArrayList<>();
         for (Operation operation : byRevision()) {
-            if (window.size() >= leastOperations && revision(operation) > revision(window.getLast())) {
+            if (window.size() >= minOperations && revision(operation) > revision(window.getLast())) {
                 all.add(window);
                 window = new ArrayList<>();
             }
@@ -124,7 +124,7 @@ public final class WindowedLinearizabilityChecker {
 
     private List<Operation> byRevision() {
         return byCall.stream()
-                .filter(operation -> KeyValueModel.knows(operation.request()))
+                .filter(operation -> KeyValueModel.supports(operation.request()))
                 .sorted(Comparator.comparingLong(WindowedLinearizabilityChecker::revision))
                 .toList();
     }
@@ -134,7 +134,7 @@ public final class WindowedLinearizabilityChecker {
         long begin = 1; // revision
         long lastReturn = Long.MIN_VALUE;
         for (Operation operation : byCall) {
-            if (operation.callNanos() > lastReturn && window.size() >= leastOperations) {
+            if (operation.callNanos() > lastReturn && window.size() >= minOperations) {
                 begin = search(window, begin);
                 window.clear();
             }
@@ -149,48 +149,50 @@ public final class WindowedLinearizabilityChecker {
         long end = window.stream()
                 .mapToLong(WindowedLinearizabilityChecker::revision)
                 .reduce(begin, Math::max);
-        List<Placed> placed = new ArrayList<>();
+        List<OrderedCall> calls = new ArrayList<>();
         Set<Long> owned = new HashSet<>();
         for (Operation operation : window) {
-            if (!KeyValueModel.knows(operation.request())) continue;
-            boolean changed = operation.outcome() instanceof Operation.Answered answer
-                    && Operation.saysChanged(answer.response());
-            placed.add(new Placed(revision(operation), changed, operation));
+            if (!KeyValueModel.supports(operation.request())) continue;
+            boolean changed = operation.outcome() instanceof Operation.Success success
+                    && Operation.modifiedStore(success.response());
+            calls.add(new OrderedCall(revision(operation), changed, operation));
             if (changed) owned.add(revision(operation));
         }
-        operations += placed.size();
+        operations += calls.size();
         windows++;
         for (long revision = begin + 1; revision <= Math.min(end, model.revision()); revision++) {
             if (!owned.contains(revision)) {
-                placed.add(new Placed(revision, true, someWrite(model.events(revision))));
+                calls.add(new OrderedCall(revision, true, anonymousWrite(model.events(revision))));
             }
         }
-        List<Operation> known =
-                placed.stream().sorted(Placed.GUESS).map(Placed::operation).toList();
-        var start = new KeyValueModel(model.pairs(KeyRange.ZERO, KeyRange.ZERO, begin));
-        var verdict = new LinearizabilityChecker<>(start, MAX_CASES).check(known);
+        List<Operation> known = calls.stream()
+                .sorted(OrderedCall.GUESS)
+                .map(OrderedCall::operation)
+                .toList();
+        var start = new KeyValueModel(model.keyValues(KeyRange.ZERO, KeyRange.ZERO, begin));
+        var verdict = new LinearizabilityChecker<>(start, MAX_CONFIGURATIONS).check(known);
         if (verdict != LinearizabilityChecker.Verdict.LINEARIZABLE)
             failures.add(verdict + " behind revision " + begin + ": " + known);
         return end;
     }
 
     private static long revision(Operation operation) {
-        return operation.outcome() instanceof Operation.Answered answer ? Operation.revision(answer.response()) : 0;
+        return operation.outcome() instanceof Operation.Success success ? Operation.revision(success.response()) : 0;
     }
 
     /** A write of an unknown client, of which only the changes are known. */
-    private static Operation someWrite(List<Event> events) {
+    private static Operation anonymousWrite(List<Event> events) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (Event event : events) {
-            KeyValue pair = event.getKv();
+            KeyValue keyValue = event.getKv();
             var op = RequestOp.newBuilder();
             if (event.getType() == Event.EventType.DELETE)
-                op.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(pair.getKey()));
+                op.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(keyValue.getKey()));
             else
                 op.setRequestPut(PutRequest.newBuilder()
-                        .setKey(pair.getKey())
-                        .setValue(pair.getValue())
-                        .setLease(pair.getLease()));
+                        .setKey(keyValue.getKey())
+                        .setValue(keyValue.getValue())
+                        .setLease(keyValue.getLease()));
             txn.addSuccess(op);
         }
         return Operation.unknown(-1, txn.build(), Long.MIN_VALUE);

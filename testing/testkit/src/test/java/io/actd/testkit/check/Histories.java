@@ -32,15 +32,15 @@ final class Histories {
     }
 
     /** The copy has only this watch, and its answers came after all calls had ended. */
-    static History withWatch(History history, int index, List<WatchResponse> answers) {
-        List<History.Answer> late = answers.stream()
-                .map(answer -> new History.Answer(Long.MAX_VALUE - 1, answer))
+    static History withWatch(History history, int index, List<WatchResponse> responses) {
+        List<History.TimedResponse> late = responses.stream()
+                .map(response -> new History.TimedResponse(Long.MAX_VALUE - 1, response))
                 .toList();
-        return withAnswers(history, index, late);
+        return withTimedResponses(history, index, late);
     }
 
     /** The copy has only this watch. */
-    static History withAnswers(History history, int index, List<History.Answer> answers) {
+    static History withTimedResponses(History history, int index, List<History.TimedResponse> responses) {
         History.Watch watch = history.watches().get(index);
         return new History(
                 history.operations(),
@@ -52,7 +52,7 @@ final class Histories {
                         watch.puts(),
                         watch.deletes(),
                         watch.prevKv(),
-                        answers)));
+                        responses)));
     }
 
     static Operation with(Operation operation, Operation.Outcome outcome) {
@@ -75,32 +75,32 @@ final class Histories {
                 operation.outcome());
     }
 
-    static boolean isAnswered(Operation operation) {
-        return operation.outcome() instanceof Operation.Answered;
+    static boolean isSuccess(Operation operation) {
+        return operation.outcome() instanceof Operation.Success;
     }
 
     /** Whether this is a linearizable read of the newest state. */
     static boolean isRead(Operation operation) {
         return operation.request() instanceof RangeRequest range
                 && range.getRevision() == 0
-                && isAnswered(operation)
+                && isSuccess(operation)
                 && !operation.isSerializable();
     }
 
-    static Operation refused(Operation operation, EtcdError why) {
-        return with(operation, new Operation.Refused(why.text()));
+    static Operation rejected(Operation operation, EtcdError reason) {
+        return with(operation, new Operation.Failure(reason.text()));
     }
 
-    static boolean isAnsweredPut(Operation operation) {
-        return operation.request() instanceof PutRequest && isAnswered(operation);
+    static boolean isSuccessfulPut(Operation operation) {
+        return operation.request() instanceof PutRequest && isSuccess(operation);
     }
 
-    static Message answer(Operation operation) {
-        return ((Operation.Answered) operation.outcome()).response();
+    static Message response(Operation operation) {
+        return ((Operation.Success) operation.outcome()).response();
     }
 
     static long revision(Operation operation) {
-        return Operation.revision(answer(operation));
+        return Operation.revision(response(operation));
     }
 
     static long revision(Event event) {
@@ -120,17 +120,17 @@ final class Histories {
     /** The newest revision answered before that time, found by a simple scan. */
     static long completeAt(History history, long nanos) {
         return history.operations().stream()
-                .filter(operation -> isAnswered(operation) && operation.returnNanos() < nanos)
+                .filter(operation -> isSuccess(operation) && operation.returnNanos() < nanos)
                 .mapToLong(Histories::revision)
                 .max()
                 .orElse(0);
     }
 
     /** The index of a random element that has the property; empty if no element has it. */
-    static <T> Optional<Integer> some(List<T> list, SplittableRandom random, Predicate<T> property) {
+    static <T> Optional<Integer> randomIndex(List<T> list, SplittableRandom random, Predicate<T> predicate) {
         List<Integer> indices = new ArrayList<>();
         for (int i = 0; i < list.size(); i++) {
-            if (property.test(list.get(i))) {
+            if (predicate.test(list.get(i))) {
                 indices.add(i);
             }
         }

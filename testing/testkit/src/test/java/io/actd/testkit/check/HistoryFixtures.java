@@ -77,15 +77,15 @@ final class HistoryFixtures {
         return LeaseRevokeResponse.newBuilder().setHeader(header(revision)).build();
     }
 
-    static RangeResponse found(long revision, KeyValue... pairs) {
+    static RangeResponse rangeAt(long revision, KeyValue... keyValues) {
         return RangeResponse.newBuilder()
                 .setHeader(header(revision))
-                .addAllKvs(List.of(pairs))
-                .setCount(pairs.length)
+                .addAllKvs(List.of(keyValues))
+                .setCount(keyValues.length)
                 .build();
     }
 
-    static KeyValue pair(String key, String value, long created, long modified, long version) {
+    static KeyValue keyValue(String key, String value, long created, long modified, long version) {
         return KeyValue.newBuilder()
                 .setKey(utf8(key))
                 .setValue(utf8(value))
@@ -95,8 +95,8 @@ final class HistoryFixtures {
                 .build();
     }
 
-    static Event putEvent(KeyValue pair) {
-        return Event.newBuilder().setKv(pair).build();
+    static Event putEvent(KeyValue keyValue) {
+        return Event.newBuilder().setKv(keyValue).build();
     }
 
     static Event deleteEvent(String key, long revision) {
@@ -106,7 +106,7 @@ final class HistoryFixtures {
                 .build();
     }
 
-    static WatchResponse shows(Event... events) {
+    static WatchResponse eventsResponse(Event... events) {
         long revision = events[events.length - 1].getKv().getModRevision();
         return WatchResponse.newBuilder()
                 .setHeader(header(revision))
@@ -119,10 +119,10 @@ final class HistoryFixtures {
     }
 
     /** The answers of a watch: the first came at 1 ns, each further answer 1 ns later. */
-    static List<History.Answer> heard(WatchResponse... answers) {
-        List<History.Answer> heard = new ArrayList<>();
-        for (WatchResponse answer : answers) heard.add(new History.Answer(heard.size() + 1, answer));
-        return heard;
+    static List<History.TimedResponse> timed(WatchResponse... responses) {
+        List<History.TimedResponse> timed = new ArrayList<>();
+        for (WatchResponse response : responses) timed.add(new History.TimedResponse(timed.size() + 1, response));
+        return timed;
     }
 
     static CompactionRequest compaction(long revision) {
@@ -133,12 +133,12 @@ final class HistoryFixtures {
         return CompactionResponse.newBuilder().setHeader(header(revision)).build();
     }
 
-    static Operation refused(Message request, long call, long end, EtcdError why) {
-        return new Operation(1, "", request, call, end, new Operation.Refused(why.text()));
+    static Operation rejected(Message request, long call, long end, EtcdError reason) {
+        return new Operation(1, "", request, call, end, new Operation.Failure(reason.text()));
     }
 
-    static Operation answered(Message request, long call, long end, Message response) {
-        return Operation.answered(1, request, call, end, response);
+    static Operation success(Message request, long call, long end, Message response) {
+        return Operation.success(1, request, call, end, response);
     }
 
     static Operation unknown(Message request, long call) {

@@ -21,77 +21,78 @@ class KeyValueModelTest {
     private static final int SEEDS = 200;
 
     @Test
-    void answersLikeTheModelWithRevisions() {
+    void randomHistories_matchMvccModel() {
         for (long seed = 0; seed < SEEDS; seed++) {
-            MvccModel whole = new MvccModel();
+            MvccModel mvcc = new MvccModel();
             KeyValueModel model = new KeyValueModel();
-            KeyValueModel.Pairs pairs = model.initial();
+            KeyValueModel.State keyValues = model.initial();
             for (Operation operation : SimulatedHistory.window(seed).operations()) {
-                if (!KeyValueModel.knows(operation.request())) continue;
-                Message answer = whole.apply(operation.request()).response();
-                Optional<KeyValueModel.Pairs> next = model.step(pairs, operation.withResponse(answer));
+                if (!KeyValueModel.supports(operation.request())) continue;
+                Message response = mvcc.apply(operation.request()).response();
+                Optional<KeyValueModel.State> next = model.step(keyValues, operation.withResponse(response));
                 assertTrue(next.isPresent(), "seed " + seed + ": " + operation);
-                pairs = next.get();
-                var all = whole.pairs(KeyRange.ZERO, KeyRange.ZERO, whole.revision());
-                assertEquals(new KeyValueModel(all).initial(), pairs, "seed " + seed + ": " + operation);
+                keyValues = next.get();
+                var all = mvcc.keyValues(KeyRange.ZERO, KeyRange.ZERO, mvcc.revision());
+                assertEquals(new KeyValueModel(all).initial(), keyValues, "seed " + seed + ": " + operation);
             }
         }
     }
 
     @Test
-    void anotherAnswer_doesNotFit() {
-        KeyValueModel model = new KeyValueModel(List.of(HistoryFixtures.pair("k", "v", 2, 3, 2)));
-        RangeResponse right = HistoryFixtures.found(3, HistoryFixtures.pair("k", "v", 2, 3, 2));
-        assertTrue(fits(model, right));
-        assertFalse(fits(model, HistoryFixtures.found(3, HistoryFixtures.pair("k", "other", 2, 3, 2))));
-        assertFalse(fits(model, HistoryFixtures.found(3, HistoryFixtures.pair("k", "v", 2, 3, 1))));
-        assertFalse(fits(model, HistoryFixtures.found(3)));
-        assertFalse(fits(model, right.toBuilder().setCount(2).build()));
-        assertFalse(fits(model, right.toBuilder().setMore(true).build()));
+    void wrongResponse_doesNotMatch() {
+        KeyValueModel model = new KeyValueModel(List.of(HistoryFixtures.keyValue("k", "v", 2, 3, 2)));
+        RangeResponse correct = HistoryFixtures.rangeAt(3, HistoryFixtures.keyValue("k", "v", 2, 3, 2));
+        assertTrue(matches(model, correct));
+        assertFalse(matches(model, HistoryFixtures.rangeAt(3, HistoryFixtures.keyValue("k", "other", 2, 3, 2))));
+        assertFalse(matches(model, HistoryFixtures.rangeAt(3, HistoryFixtures.keyValue("k", "v", 2, 3, 1))));
+        assertFalse(matches(model, HistoryFixtures.rangeAt(3)));
+        assertFalse(matches(model, correct.toBuilder().setCount(2).build()));
+        assertFalse(matches(model, correct.toBuilder().setMore(true).build()));
     }
 
-    private static boolean fits(KeyValueModel model, RangeResponse answer) {
-        return model.step(model.initial(), HistoryFixtures.answered(HistoryFixtures.get("k"), 0, 1, answer))
+    private static boolean matches(KeyValueModel model, RangeResponse response) {
+        return model.step(model.initial(), HistoryFixtures.success(HistoryFixtures.get("k"), 0, 1, response))
                 .isPresent();
     }
 
     @Test
-    void whatNeedsRevisions_isNotKnown() {
+    void requestThatNeedsRevisions_isUnsupported() {
         RangeRequest get = HistoryFixtures.get("k");
-        assertTrue(KeyValueModel.knows(get));
-        assertFalse(KeyValueModel.knows(get.toBuilder().setRevision(3).build()));
-        assertFalse(KeyValueModel.knows(get.toBuilder().setSerializable(true).build()));
+        assertTrue(KeyValueModel.supports(get));
+        assertFalse(KeyValueModel.supports(get.toBuilder().setRevision(3).build()));
+        assertFalse(KeyValueModel.supports(get.toBuilder().setSerializable(true).build()));
         TxnRequest create = HistoryFixtures.create("k", "v");
-        assertTrue(KeyValueModel.knows(create));
+        assertTrue(KeyValueModel.supports(create));
         Compare newer = create.getCompare(0).toBuilder()
                 .setModRevision(3)
                 .setTarget(Compare.CompareTarget.MOD)
                 .build();
-        assertFalse(KeyValueModel.knows(create.toBuilder().setCompare(0, newer).build()));
+        assertFalse(
+                KeyValueModel.supports(create.toBuilder().setCompare(0, newer).build()));
     }
 
     /** The model accepts any answer to the read of the past, but checks the rest of the txn's answer. */
     @Test
-    void txnThatReadsThePast_isKnownButForThat() {
+    void txnWithHistoricalRead_isCheckedExceptForThatRead() {
         TxnRequest txn = HistoryFixtures.create("new", "v").toBuilder()
                 .addSuccess(RequestOp.newBuilder()
                         .setRequestRange(HistoryFixtures.get("k").toBuilder().setRevision(2)))
                 .build();
-        TxnResponse answer = TxnResponse.newBuilder()
+        TxnResponse response = TxnResponse.newBuilder()
                 .setSucceeded(true)
                 .addResponses(ResponseOp.newBuilder().setResponsePut(HistoryFixtures.putAt(4)))
                 .addResponses(ResponseOp.newBuilder()
-                        .setResponseRange(HistoryFixtures.found(4, HistoryFixtures.pair("k", "of old", 2, 2, 1))))
+                        .setResponseRange(HistoryFixtures.rangeAt(4, HistoryFixtures.keyValue("k", "of old", 2, 2, 1))))
                 .build();
-        KeyValueModel model = new KeyValueModel(List.of(HistoryFixtures.pair("k", "v", 2, 3, 2)));
-        assertTrue(KeyValueModel.knows(txn));
-        Operation operation = HistoryFixtures.answered(txn, 0, 1, answer);
+        KeyValueModel model = new KeyValueModel(List.of(HistoryFixtures.keyValue("k", "v", 2, 3, 2)));
+        assertTrue(KeyValueModel.supports(txn));
+        Operation operation = HistoryFixtures.success(txn, 0, 1, response);
         var after = model.step(model.initial(), operation);
         assertTrue(after.isPresent());
         assertEquals(2, after.get().byKey().size());
-        TxnResponse failed = answer.toBuilder().setSucceeded(false).build();
+        TxnResponse failed = response.toBuilder().setSucceeded(false).build();
         assertFalse(model.step(model.initial(), operation.withResponse(failed)).isPresent());
-        TxnResponse tooShort = answer.toBuilder().removeResponses(1).build();
+        TxnResponse tooShort = response.toBuilder().removeResponses(1).build();
         assertFalse(
                 model.step(model.initial(), operation.withResponse(tooShort)).isPresent());
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class KvHashTest {
     /** The test vectors of spec MT-15. */
     @Test
-    void hash_isThatOfTheSpecification() {
+    void hash_matchesSpecificationVectors() {
         MvccModel model = new MvccModel();
         assertEquals(1084519789L, Integer.toUnsignedLong(KvHash.of(model, -1)));
         model.apply(put("foo", "bar"));

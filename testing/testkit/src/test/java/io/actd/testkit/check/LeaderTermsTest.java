@@ -18,7 +18,7 @@ class LeaderTermsTest {
         PutRequest put =
                 PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         ResponseHeader header = ResponseHeader.newBuilder().setRaftTerm(term).build();
-        return Operation.answered(
+        return Operation.success(
                 1, put, call, end, PutResponse.newBuilder().setHeader(header).build());
     }
 
@@ -28,44 +28,44 @@ class LeaderTermsTest {
 
     // spec L-5
     @Test
-    void sameLeader_owesTheTimeToLive() {
+    void sameLeader_deadlineIsTtlPlusGrace() {
         assertEquals(100 + TTL + GRACE, deadline(100, put(2, 50, 51), put(2, 300, 301)));
     }
 
     // spec L-6: a renewal never shortens the time that a new leader gave
     @Test
-    void renewalRightAfterAPromotion_takesNothingAway() {
+    void renewalRightAfterPromotion_doesNotShortenDeadline() {
         assertEquals(95 + EXTENSION + GRACE, deadline(100, put(2, 60, 61), put(3, 94, 95), put(3, 300, 301)));
     }
 
     // spec L-6
     @Test
-    void newLeaderMeanwhile_givesTheWholeTimeAgain() {
+    void newLeaderBeforeExpiry_restartsTtl() {
         assertEquals(112 + EXTENSION + GRACE, deadline(100, put(2, 90, 91), put(3, 111, 112), put(3, 120, 121)));
     }
 
     @Test
-    void leaderThatDiedBeforeItsDuty_leavesItToTheNext() {
+    void leaderLostBeforeDeadline_nextLeaderRestartsTtl() {
         assertEquals(150 + EXTENSION + GRACE, deadline(100, put(2, 119, 120), put(3, 149, 150)));
     }
 
     @Test
-    void leaderThatOutlivedItsDuty_isNotExcusedByALaterOne() {
+    void leaderActivePastDeadline_laterLeaderDoesNotExtendIt() {
         assertEquals(100 + TTL + GRACE, deadline(100, put(2, 50, 51), put(2, 130, 131), put(3, 140, 141)));
     }
 
     @Test
-    void eachOfSeveralChanges_givesTheWholeTimeAgain() {
+    void severalLeaderChanges_eachRestartsTtl() {
         assertEquals(135 + EXTENSION + GRACE, deadline(100, put(2, 90, 91), put(3, 111, 112), put(4, 134, 135)));
     }
 
     private static int changesWithin(long from, long to) {
         return new LeaderTerms(List.of(put(2, 50, 51), put(2, 80, 81), put(3, 94, 95), put(4, 120, 121)))
-                .changesWithin(List.of(new LeaderTerms.Life(from, to)));
+                .changesWithin(List.of(new LeaderTerms.Lifetime(from, to)));
     }
 
     @Test
-    void changeOfLeader_countsOnlyIfSomethingLivedBeforeItAndEndedAfterIt() {
+    void leaderChange_countsOnlyWithinLeaseLifetime() {
         assertEquals(1, changesWithin(80, 95));
         assertEquals(2, changesWithin(80, 121));
         assertEquals(0, changesWithin(81, 95));

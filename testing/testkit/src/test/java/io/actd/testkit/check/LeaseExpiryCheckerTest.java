@@ -21,31 +21,34 @@ class LeaseExpiryCheckerTest {
     private static final long DUE = 112;
     private static final Duration ELECTION = Duration.ofNanos(30);
     private static final Duration GRACE = Duration.ofNanos(20);
-    private static final Event PUT = HistoryFixtures.putEvent(
-            HistoryFixtures.pair("of 7", "", 2, 2, 1).toBuilder().setLease(7).build());
+    private static final Event PUT = HistoryFixtures.putEvent(HistoryFixtures.keyValue("of 7", "", 2, 2, 1).toBuilder()
+            .setLease(7)
+            .build());
     private static final long NEVER = LeaseHistory.NEVER;
 
     private static Operation write(long nanos, long revision, long term) {
         var header = ResponseHeader.newBuilder().setRevision(revision).setRaftTerm(term);
-        var answer = PutResponse.newBuilder().setHeader(header).build();
-        return Operation.answered(1, PutRequest.getDefaultInstance(), nanos, nanos + 1, answer);
+        var response = PutResponse.newBuilder().setHeader(header).build();
+        return Operation.success(1, PutRequest.getDefaultInstance(), nanos, nanos + 1, response);
     }
 
     /** Writes until {@link #END}, with a silent time in between. From endOfLease on they show that the lease has ended. */
-    private static List<Operation> writes(long endOfLease, long silentFrom, long silentTo) {
+    private static List<Operation> writes(long expiryNanos, long outageFrom, long outageTo) {
         List<Operation> writes = new ArrayList<>();
         for (long at = 0; at < END; at += 10)
-            if (at < silentFrom || at >= silentTo) writes.add(write(at, at < endOfLease ? 2 : 3, 2));
+            if (at < outageFrom || at >= outageTo) writes.add(write(at, at < expiryNanos ? 2 : 3, 2));
         return writes;
     }
 
-    private static LeaseExpiryChecker.Result judge(List<Event> log, long refused, long watched, List<Operation> seen) {
-        var story = new LeaseHistory(7, "of 7", 100, List.of(new Renewal(10, 12)), false, 12, refused, watched);
-        return LeaseExpiryChecker.check(new History(seen, log, List.of()), List.of(story), ELECTION, GRACE, END);
+    private static LeaseExpiryChecker.Result check(
+            List<Event> log, long notFoundNanos, long deletedNanos, List<Operation> operations) {
+        var lease =
+                new LeaseHistory(7, "of 7", 100, List.of(new Renewal(10, 12)), false, 12, notFoundNanos, deletedNanos);
+        return LeaseExpiryChecker.check(new History(operations, log, List.of()), List.of(lease), ELECTION, GRACE, END);
     }
 
-    private static int late(List<Event> log, long refused, long watched, List<Operation> seen) {
-        return judge(log, refused, watched, seen).violations().size();
+    private static int late(List<Event> log, long notFoundNanos, long deletedNanos, List<Operation> operations) {
+        return check(log, notFoundNanos, deletedNanos, operations).violations().size();
     }
 
     private static List<Event> deleted() {
@@ -53,7 +56,7 @@ class LeaseExpiryCheckerTest {
     }
 
     @Test
-    void endWithinTheGrace_isInTime_laterIsLate() {
+    void expiry_isLateOnlyAfterGracePeriod() {
         assertEquals(0, late(deleted(), NEVER, NEVER, writes(DUE + 10, 0, 0)));
         assertEquals(1, late(deleted(), NEVER, NEVER, writes(DUE + 60, 0, 0)));
         assertEquals(1, late(List.of(PUT), NEVER, NEVER, writes(END, 0, 0)));
@@ -61,20 +64,20 @@ class LeaseExpiryCheckerTest {
 
     /** The client may read the answers of its watch late. */
     @Test
-    void answersShowTheEnd_whenTheWatchIsReadLate() {
+    void expirySeenByWatchOrResponse_earlierOneCounts() {
         assertEquals(0, late(deleted(), NEVER, DUE + 90, writes(DUE + 10, 0, 0)));
         assertEquals(0, late(deleted(), NEVER, DUE + 15, writes(END, 0, 0)));
     }
 
     @Test
-    void toldThatThereIsNoSuchLease_isItsEnd() {
+    void leaseNotFoundResponse_countsAsExpiry() {
         assertEquals(0, late(List.of(PUT), DUE + 15, NEVER, writes(END, 0, 0)));
         assertEquals(1, late(List.of(PUT), DUE + 60, NEVER, writes(END, 0, 0)));
     }
 
     /** Without a majority no lease can end. */
     @Test
-    void silenceMeanwhile_isForgiven() {
+    void outageAroundDeadline_extendsIt() {
         assertEquals(0, late(deleted(), NEVER, NEVER, writes(DUE + 60, DUE, DUE + 60)));
         assertEquals(1, late(deleted(), NEVER, NEVER, writes(DUE + 90, DUE, DUE + 30)));
     }
@@ -86,20 +89,20 @@ class LeaseExpiryCheckerTest {
 
     /** A member may answer a serializable read from an older state, and with an older term. */
     @Test
-    void oldStateByRight_isNoEvidence() {
+    void staleSerializableRead_isIgnored() {
         var old = RangeRequest.newBuilder().setSerializable(true).build();
-        var answer =
+        var response =
                 RangeResponse.newBuilder().setHeader(ResponseHeader.newBuilder().setRevision(2));
-        List<Operation> seen = writes(DUE + 10, 0, 0);
-        seen.add(Operation.answered(1, old, 400, 401, answer.build()));
-        assertEquals(0, late(deleted(), NEVER, NEVER, seen));
+        List<Operation> operations = writes(DUE + 10, 0, 0);
+        operations.add(Operation.success(1, old, 400, 401, response.build()));
+        assertEquals(0, late(deleted(), NEVER, NEVER, operations));
     }
 
     @Test
-    void changeOfLeader_countsIfTheLeaseLivedThroughIt() {
-        List<Operation> seen = writes(DUE + 10, 0, 0);
-        seen.add(write(50, 2, 3));
-        assertEquals(1, judge(deleted(), NEVER, NEVER, seen).changesOfLeader());
-        assertEquals(0, judge(List.of(), NEVER, NEVER, seen).changesOfLeader());
+    void leaderChange_countsOnlyWithinLeaseLifetime() {
+        List<Operation> operations = writes(DUE + 10, 0, 0);
+        operations.add(write(50, 2, 3));
+        assertEquals(1, check(deleted(), NEVER, NEVER, operations).leaderChanges());
+        assertEquals(0, check(List.of(), NEVER, NEVER, operations).leaderChanges());
     }
 }

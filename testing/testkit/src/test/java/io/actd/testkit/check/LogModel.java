@@ -16,24 +16,24 @@ import java.util.Optional;
  * call, made after all others.
  */
 final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {
-    private static final int MAX_CASES = 100_000;
+    private static final int MAX_CONFIGURATIONS = 100_000;
 
     /** The events of each revision from 2 on. */
     record State(List<List<Event>> revisions) {}
 
     /** Searches for an order of the history's calls; ignores watches. */
-    static LinearizabilityChecker.Verdict judge(History history) {
+    static LinearizabilityChecker.Verdict check(History history) {
         List<Operation> calls = new ArrayList<>(history.operations());
-        calls.removeIf(operation -> isRefusedForNothingInTheModel(operation) || operation.isSerializable());
+        calls.removeIf(operation -> failedForUnmodelledReason(operation) || operation.isSerializable());
         Message log = WatchResponse.newBuilder().addAllEvents(history.log()).build();
         calls.add(
-                Operation.answered(-1, WatchRequest.getDefaultInstance(), Long.MAX_VALUE - 2, Long.MAX_VALUE - 1, log));
-        return new LinearizabilityChecker<>(new LogModel(), MAX_CASES).check(calls);
+                Operation.success(-1, WatchRequest.getDefaultInstance(), Long.MAX_VALUE - 2, Long.MAX_VALUE - 1, log));
+        return new LinearizabilityChecker<>(new LogModel(), MAX_CONFIGURATIONS).check(calls);
     }
 
-    private static boolean isRefusedForNothingInTheModel(Operation operation) {
-        return operation.outcome() instanceof Operation.Refused refused
-                && !refused.why().equals(EtcdError.FUTURE_REVISION.text());
+    private static boolean failedForUnmodelledReason(Operation operation) {
+        return operation.outcome() instanceof Operation.Failure failure
+                && !failure.reason().equals(EtcdError.FUTURE_REVISION.text());
     }
 
     @Override
@@ -43,22 +43,22 @@ final class LogModel implements LinearizabilityChecker.Model<LogModel.State> {
 
     @Override
     public Optional<State> step(State before, Operation operation) {
-        if (operation.outcome() instanceof Operation.Answered answer
-                && answer.response() instanceof WatchResponse log) {
+        if (operation.outcome() instanceof Operation.Success success
+                && success.response() instanceof WatchResponse log) {
             List<Event> all = before.revisions().stream().flatMap(List::stream).toList();
             return all.equals(log.getEventsList()) ? Optional.of(before) : Optional.empty();
         }
         MvccModel model = new MvccModel();
         before.revisions().forEach(model::append);
         MvccModel.Applied applied = model.evaluate(operation.request());
-        boolean fits =
+        boolean matches =
                 switch (operation.outcome()) {
-                    case Operation.Answered answer ->
-                        withoutIds(answer.response()).equals(applied.response());
-                    case Operation.Refused refused -> applied.equals(MvccModel.Applied.REFUSED);
+                    case Operation.Success success ->
+                        withoutIds(success.response()).equals(applied.response());
+                    case Operation.Failure failure -> applied.equals(MvccModel.Applied.REJECTED);
                     case Operation.Unknown unknown -> true;
                 };
-        if (!fits) {
+        if (!matches) {
             return Optional.empty();
         }
         List<List<Event>> after = new ArrayList<>(before.revisions());

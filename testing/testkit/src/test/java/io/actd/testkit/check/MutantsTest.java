@@ -29,18 +29,18 @@ class MutantsTest {
     private static final int WINDOWS = Integer.getInteger("actd.windows", 1_000);
     private static final int MUTATED_WINDOWS = WINDOWS / 8;
     private static final int LONG_HISTORIES = WINDOWS / 20;
-    private static final int MINIMUM_OF_A_KIND = WINDOWS / 160;
+    private static final int MIN_MUTANTS_PER_KIND = WINDOWS / 160;
     private static final int LEASES = WINDOWS / 10;
     private static final int HASHES = WINDOWS / 3;
     private static final int SEARCHES = WINDOWS * 2 / 5;
-    private static final int MINIMUM_OF_A_CHECKER = WINDOWS / 2;
+    private static final int MIN_MUTANTS_PER_CHECKER = WINDOWS / 2;
 
     private static final Map<String, Integer> CAUGHT = new TreeMap<>(); // by checker
 
     @AfterAll
     static void enoughMutantsWereCaught() {
         assertEquals(5, CAUGHT.size());
-        CAUGHT.forEach((checker, mutants) -> assertTrue(mutants >= MINIMUM_OF_A_CHECKER, checker + " " + mutants));
+        CAUGHT.forEach((checker, mutants) -> assertTrue(mutants >= MIN_MUTANTS_PER_CHECKER, checker + " " + mutants));
     }
 
     /** The search and the revision order must come to the same verdict. */
@@ -49,7 +49,7 @@ class MutantsTest {
         for (long seed = 0; seed < WINDOWS; seed++) {
             History history = SimulatedHistory.window(seed);
             assertEquals(List.of(), RevisionOrderChecker.check(history), "seed " + seed);
-            assertEquals(Verdict.LINEARIZABLE, LogModel.judge(history), "seed " + seed);
+            assertEquals(Verdict.LINEARIZABLE, LogModel.check(history), "seed " + seed);
             assertEquals(
                     List.of(), WindowedLinearizabilityChecker.check(history, 1).failures(), "seed " + seed);
         }
@@ -59,34 +59,34 @@ class MutantsTest {
     @ParameterizedTest
     @EnumSource
     void mutatedWindow_isCaught(Mutation mutation) {
-        int wrong = 0;
+        int mutants = 0;
         for (long seed = 0; seed < MUTATED_WINDOWS; seed++) {
             Optional<History> mutant = mutation.apply(SimulatedHistory.window(seed), new SplittableRandom(seed));
             if (mutant.isEmpty()) continue;
-            Verdict verdict = LogModel.judge(mutant.get());
-            if (verdict == Verdict.NOT_LINEARIZABLE) wrong++;
+            Verdict verdict = LogModel.check(mutant.get());
+            if (verdict == Verdict.NOT_LINEARIZABLE) mutants++;
             boolean searchFails = !WindowedLinearizabilityChecker.check(mutant.get(), 1)
                     .failures()
                     .isEmpty();
             assertTrue(verdict == Verdict.NOT_LINEARIZABLE || !searchFails, mutation + " of seed " + seed);
-            boolean caught = !RevisionOrderChecker.check(mutant.get()).isEmpty();
+            boolean recordCaught = !RevisionOrderChecker.check(mutant.get()).isEmpty();
             assertEquals(
                     verdict,
-                    caught ? Verdict.NOT_LINEARIZABLE : Verdict.LINEARIZABLE,
+                    recordCaught ? Verdict.NOT_LINEARIZABLE : Verdict.LINEARIZABLE,
                     mutation + " of seed " + seed + ": " + mutant.get());
         }
-        caught("revision order", wrong, mutation);
+        recordCaught("revision order", mutants, mutation);
     }
 
     /** False answers that no order explains, even without revisions. Each is in one window of many. */
     @ParameterizedTest
     @EnumSource(names = {"CHANGE_READ_RESPONSE", "REPORT_WRONG_BRANCH"})
-    void mutatedLongHistory_isFoundByTheSearch(Mutation mutation) {
-        int wrong = 0;
+    void mutatedLongHistory_failsWindowedSearch(Mutation mutation) {
+        int mutants = 0;
         for (long seed = 0; seed < SEARCHES; seed++) {
             Optional<History> mutant = mutation.apply(SimulatedHistory.of(seed), new SplittableRandom(seed));
             if (mutant.isEmpty()) continue;
-            wrong++;
+            mutants++;
             assertEquals(
                     1,
                     WindowedLinearizabilityChecker.check(mutant.get(), 10)
@@ -94,7 +94,7 @@ class MutantsTest {
                             .size(),
                     mutation + " of seed " + seed);
         }
-        caught("window search", wrong, mutation);
+        recordCaught("window search", mutants, mutation);
     }
 
     @Test
@@ -109,8 +109,8 @@ class MutantsTest {
 
     /** A member that answers a serializable read from an older state than before. The search cannot find this. */
     @Test
-    void memberThatGoesBack_isCaught() {
-        int wrong = 0;
+    void nonMonotonicSerializableReads_areCaught() {
+        int mutants = 0;
         for (long seed = 0; seed < LONG_HISTORIES; seed++) {
             History history = SimulatedHistory.of(seed);
             List<Operation> reads = history.operations().stream()
@@ -128,28 +128,28 @@ class MutantsTest {
                             .evaluate(last.request())
                             .response()));
             if (Histories.revision(first) < 2) continue;
-            wrong++;
-            assertRule(Rule.SESSION_NOT_BACK, RevisionOrderChecker.check(mutant), "seed " + seed);
+            mutants++;
+            assertRule(Rule.MONOTONIC_SESSION, RevisionOrderChecker.check(mutant), "seed " + seed);
         }
-        caught("revision order", wrong, "a member that goes back");
+        recordCaught("revision order", mutants, "a member that goes back");
     }
 
     @ParameterizedTest
     @EnumSource
-    void brokenWatch_isCaughtByTheNameOfItsPromise(WatchMutation mutation) {
-        int wrong = 0;
+    void mutatedWatch_violatesExpectedRule(WatchMutation mutation) {
+        int mutants = 0;
         for (long seed = 0; seed < LONG_HISTORIES; seed++) {
             History history = SimulatedHistory.of(seed);
             int which = (int) seed % history.watches().size();
-            Optional<List<WatchResponse>> answers =
+            Optional<List<WatchResponse>> responses =
                     mutation.apply(history.watches().get(which), history.log(), new SplittableRandom(seed));
-            if (answers.isEmpty()) continue;
-            History mutant = Histories.withWatch(history, which, answers.get());
-            if (!mutation.isBroken(mutant.watches().get(0), history.log())) continue;
-            wrong++;
+            if (responses.isEmpty()) continue;
+            History mutant = Histories.withWatch(history, which, responses.get());
+            if (!mutation.violatesRule(mutant.watches().get(0), history.log())) continue;
+            mutants++;
             assertRule(mutation.rule(), RevisionOrderChecker.check(mutant), mutation + " of seed " + seed);
         }
-        caught("watch", wrong, mutation);
+        recordCaught("watch", mutants, mutation);
     }
 
     @Test
@@ -161,40 +161,40 @@ class MutantsTest {
 
     @ParameterizedTest
     @EnumSource
-    void untimelyLie_isCaughtByTheNameOfItsPromise(TimingMutation mutation) {
-        int wrong = 0;
+    void timingMutation_violatesExpectedRule(TimingMutation mutation) {
+        int mutants = 0;
         for (long seed = 0; seed < LONG_HISTORIES; seed++) {
             Optional<History> mutant = mutation.apply(SimulatedHistory.compacted(seed), new SplittableRandom(seed));
             if (mutant.isEmpty()) continue;
-            wrong++;
+            mutants++;
             assertRule(mutation.rule(), RevisionOrderChecker.check(mutant.get()), mutation + " of seed " + seed);
         }
-        caught("revision order", wrong, mutation);
+        recordCaught("revision order", mutants, mutation);
     }
 
     @Test
     void correctLeases_areAccepted() {
         for (long seed = 0; seed < LEASES * SimulatedLeases.Flaw.values().length; seed++) {
-            SimulatedLeases.Seen seen = SimulatedLeases.correct(seed);
-            assertEquals(List.of(), judge(seen), "seed " + seed);
+            SimulatedLeases.Recording seen = SimulatedLeases.correct(seed);
+            assertEquals(List.of(), check(seen), "seed " + seed);
         }
     }
 
     /** Each flaw breaks its promise by a clear margin, so the history is wrong by construction. */
     @ParameterizedTest
     @EnumSource
-    void flawedLease_isCaughtByTheNameOfItsPromise(SimulatedLeases.Flaw flaw) {
+    void flawedLease_violatesExpectedRule(SimulatedLeases.Flaw flaw) {
         for (long seed = 0; seed < LEASES; seed++) {
-            List<Violation> violations = judge(SimulatedLeases.flawed(seed, flaw));
+            List<Violation> violations = check(SimulatedLeases.flawed(seed, flaw));
             assertRule(flaw.rule(), violations, flaw + " of seed " + seed);
         }
-        caught("lease", LEASES, flaw);
+        recordCaught("lease", LEASES, flaw);
     }
 
     /** Different states must have different hashes, so a changed log has a different hash. */
     @Test
-    void hashOfAChangedState_isAnother() {
-        int wrong = 0;
+    void changedState_hasDifferentHash() {
+        int mutants = 0;
         for (long seed = 0; seed < HASHES; seed++) {
             History history = SimulatedHistory.of(seed);
             long last = Histories.lastRevision(history);
@@ -202,19 +202,19 @@ class MutantsTest {
             for (Mutation mutation : List.of(Mutation.CHANGE_EVENT_VALUE, Mutation.APPLY_HALF_OF_A_WRITE)) {
                 Optional<History> mutant = mutation.apply(history, new SplittableRandom(seed));
                 if (mutant.isEmpty()) continue;
-                wrong++;
+                mutants++;
                 int other = KvHash.of(SimulatedHistory.upTo(mutant.get().log(), last), -1);
                 assertFalse(hash == other, mutation + " of seed " + seed);
             }
         }
-        caught("hash", wrong, "hash");
+        recordCaught("hash", mutants, "hash");
     }
 
-    private static List<Violation> judge(SimulatedLeases.Seen seen) {
-        List<Violation> violations = new ArrayList<>(LeaseChecker.check(seen.history(), seen.stories(), 1));
+    private static List<Violation> check(SimulatedLeases.Recording seen) {
+        List<Violation> violations = new ArrayList<>(LeaseChecker.check(seen.history(), seen.leases(), 1));
         violations.addAll(LeaseExpiryChecker.check(
                         seen.history(),
-                        seen.stories(),
+                        seen.leases(),
                         Duration.ofNanos(SimulatedLeases.ELECTION_NANOS),
                         Duration.ofNanos(SimulatedLeases.GRACE_NANOS),
                         SimulatedLeases.END_NANOS)
@@ -223,13 +223,13 @@ class MutantsTest {
     }
 
     private static void assertRule(Rule rule, List<Violation> violations, String of) {
-        List<Rule> broken = new ArrayList<>();
-        violations.forEach(violation -> broken.add(violation.rule()));
-        assertTrue(broken.contains(rule), rule + " expected for " + of + ": " + violations);
+        List<Rule> violatedRules = new ArrayList<>();
+        violations.forEach(violation -> violatedRules.add(violation.rule()));
+        assertTrue(violatedRules.contains(rule), rule + " expected for " + of + ": " + violations);
     }
 
-    private static void caught(String checker, int mutants, Object kind) {
-        assertTrue(mutants >= MINIMUM_OF_A_KIND, kind + " made only " + mutants);
+    private static void recordCaught(String checker, int mutants, Object kind) {
+        assertTrue(mutants >= MIN_MUTANTS_PER_KIND, kind + " made only " + mutants);
         CAUGHT.merge(checker, mutants, Integer::sum);
     }
 }

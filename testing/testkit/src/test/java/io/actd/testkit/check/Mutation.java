@@ -1,13 +1,13 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.Histories.answer;
-import static io.actd.testkit.check.Histories.isAnswered;
-import static io.actd.testkit.check.Histories.isAnsweredPut;
 import static io.actd.testkit.check.Histories.isPut;
 import static io.actd.testkit.check.Histories.isRead;
+import static io.actd.testkit.check.Histories.isSuccess;
+import static io.actd.testkit.check.Histories.isSuccessfulPut;
 import static io.actd.testkit.check.Histories.lastRevision;
+import static io.actd.testkit.check.Histories.randomIndex;
+import static io.actd.testkit.check.Histories.response;
 import static io.actd.testkit.check.Histories.revision;
-import static io.actd.testkit.check.Histories.some;
 import static io.actd.testkit.check.Histories.withLog;
 import static io.actd.testkit.check.Histories.withOperation;
 
@@ -34,19 +34,19 @@ import java.util.SplittableRandom;
  * has a place for it. {@link LogModel} proves that the history is wrong: it finds no order.
  */
 enum Mutation {
-    SWAP_TWO_ANSWERS {
+    SWAP_TWO_RESPONSES {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
             List<Operation> operations = history.operations();
-            return some(operations, random, Histories::isAnsweredPut).flatMap(one -> some(
+            return randomIndex(operations, random, Histories::isSuccessfulPut).flatMap(one -> randomIndex(
                             operations,
                             random,
-                            other -> isAnsweredPut(other) && revision(other) != revision(operations.get(one)))
+                            other -> isSuccessfulPut(other) && revision(other) != revision(operations.get(one)))
                     .map(other -> {
                         Operation first = operations.get(one);
                         Operation second = operations.get(other);
-                        History half = withOperation(history, one, first.withResponse(answer(second)));
-                        return withOperation(half, other, second.withResponse(answer(first)));
+                        History half = withOperation(history, one, first.withResponse(response(second)));
+                        return withOperation(half, other, second.withResponse(response(first)));
                     }));
         }
     },
@@ -62,7 +62,7 @@ enum Mutation {
     APPLY_HALF_OF_A_WRITE {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.log(),
                             random,
                             event -> history.log().stream()
@@ -79,7 +79,7 @@ enum Mutation {
     REPEAT_EVENT {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.log(), random, event -> true).map(index -> {
+            return randomIndex(history.log(), random, event -> true).map(index -> {
                 List<Event> log = new ArrayList<>(history.log());
                 log.add(index, log.get(index));
                 return withLog(history, log);
@@ -110,7 +110,7 @@ enum Mutation {
     CHANGE_EVENT_VALUE {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.log(), random, Histories::isPut).map(at -> {
+            return randomIndex(history.log(), random, Histories::isPut).map(at -> {
                 List<Event> log = new ArrayList<>(history.log());
                 KeyValue forged =
                         log.get(at).getKv().toBuilder().setValue(utf8("forged")).build();
@@ -124,17 +124,17 @@ enum Mutation {
         Optional<History> apply(History history, SplittableRandom random) {
             long last = lastRevision(history);
             boolean acknowledged = history.operations().stream()
-                    .anyMatch(operation -> isAnswered(operation) && revision(operation) == last);
+                    .anyMatch(operation -> isSuccess(operation) && revision(operation) == last);
             List<Event> log = history.log().stream()
                     .filter(event -> revision(event) < last)
                     .toList();
             return acknowledged && last > 1 ? Optional.of(withLog(history, log)) : Optional.empty();
         }
     },
-    ACKNOWLEDGE_WHAT_WAS_NOT_DONE {
+    ACKNOWLEDGE_UNEXECUTED_PUT {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
                             operation -> operation.request() instanceof PutRequest put
@@ -143,19 +143,19 @@ enum Mutation {
                     .map(index -> {
                         Operation put = history.operations().get(index);
                         var made = PutResponse.newBuilder().setHeader(header(lastRevision(history)));
-                        Operation answered = Histories.at(put, put.callNanos(), put.callNanos() + 500);
-                        return withOperation(history, index, answered.withResponse(made.build()));
+                        Operation hasResponse = Histories.at(put, put.callNanos(), put.callNanos() + 500);
+                        return withOperation(history, index, hasResponse.withResponse(made.build()));
                     });
         }
     },
     EXECUTE_A_PUT_AGAIN {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.log(), random, Histories::isPut)
+            return randomIndex(history.log(), random, Histories::isPut)
                     .map(index -> withOneMore(history, history.log().get(index)));
         }
     },
-    WRITE_OF_NOBODY {
+    ORPHAN_WRITE {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
             KeyValue stray = KeyValue.newBuilder()
@@ -167,88 +167,88 @@ enum Mutation {
                     withOneMore(history, Event.newBuilder().setKv(stray).build()));
         }
     },
-    AGE_A_READ {
+    STALE_READ {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
                             operation -> isRead(operation) && Histories.completeAt(history, operation.callNanos()) > 1)
                     .map(index -> {
                         Operation read = history.operations().get(index);
                         long complete = Histories.completeAt(history, read.callNanos());
-                        Message aged = SimulatedHistory.upTo(history.log(), complete - 1)
+                        Message stale = SimulatedHistory.upTo(history.log(), complete - 1)
                                 .evaluate(read.request())
                                 .response();
-                        return withOperation(history, index, read.withResponse(aged));
+                        return withOperation(history, index, read.withResponse(stale));
                     });
         }
     },
-    AGE_A_PAIR_IN_A_READ {
+    STALE_KEY_VALUE_IN_READ {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
                             operation -> isRead(operation)
-                                    && ((RangeResponse) answer(operation))
-                                            .getKvsList().stream().anyMatch(pair -> pair.getVersion() > 1))
+                                    && ((RangeResponse) response(operation))
+                                            .getKvsList().stream().anyMatch(keyValue -> keyValue.getVersion() > 1))
                     .map(index -> {
                         Operation read = history.operations().get(index);
-                        RangeResponse.Builder answer = ((RangeResponse) answer(read)).toBuilder();
-                        for (int i = 0; i < answer.getKvsCount(); i++) {
-                            KeyValue pair = answer.getKvs(i);
-                            if (pair.getVersion() > 1) {
-                                answer.setKvs(i, before(history, pair));
+                        RangeResponse.Builder response = ((RangeResponse) response(read)).toBuilder();
+                        for (int i = 0; i < response.getKvsCount(); i++) {
+                            KeyValue keyValue = response.getKvs(i);
+                            if (keyValue.getVersion() > 1) {
+                                response.setKvs(i, before(history, keyValue));
                                 break;
                             }
                         }
-                        return withOperation(history, index, read.withResponse(answer.build()));
+                        return withOperation(history, index, read.withResponse(response.build()));
                     });
         }
     },
-    CHANGE_READ_ANSWER {
+    CHANGE_READ_RESPONSE {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, Histories::isRead).map(index -> {
+            return randomIndex(history.operations(), random, Histories::isRead).map(index -> {
                 Operation read = history.operations().get(index);
-                RangeResponse answer = (RangeResponse) answer(read);
+                RangeResponse response = (RangeResponse) response(read);
                 return withOperation(
                         history,
                         index,
-                        read.withResponse(answer.toBuilder()
-                                .setCount(answer.getCount() + 1)
+                        read.withResponse(response.toBuilder()
+                                .setCount(response.getCount() + 1)
                                 .build()));
             });
         }
     },
-    HIDE_THE_PAIR_BEFORE {
+    OMIT_PREV_KV {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
-                            operation -> isAnsweredPut(operation) && ((PutResponse) answer(operation)).hasPrevKv())
+                            operation -> isSuccessfulPut(operation) && ((PutResponse) response(operation)).hasPrevKv())
                     .map(index -> {
                         Operation put = history.operations().get(index);
-                        Message hidden = ((PutResponse) answer(put))
+                        Message hidden = ((PutResponse) response(put))
                                 .toBuilder().clearPrevKv().build();
                         return withOperation(history, index, put.withResponse(hidden));
                     });
         }
     },
-    TELL_THE_OTHER_BRANCH {
+    REPORT_WRONG_BRANCH {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, operation -> answered(operation, TxnResponse.class))
+            return randomIndex(history.operations(), random, operation -> hasResponse(operation, TxnResponse.class))
                     .map(index -> {
                         Operation txn = history.operations().get(index);
-                        TxnResponse answer = (TxnResponse) answer(txn);
+                        TxnResponse response = (TxnResponse) response(txn);
                         return withOperation(
                                 history,
                                 index,
-                                txn.withResponse(answer.toBuilder()
-                                        .setSucceeded(!answer.getSucceeded())
+                                txn.withResponse(response.toBuilder()
+                                        .setSucceeded(!response.getSucceeded())
                                         .build()));
                     });
         }
@@ -256,42 +256,45 @@ enum Mutation {
     COUNT_ONE_MORE_DELETED {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, operation -> answered(operation, DeleteRangeResponse.class))
+            return randomIndex(
+                            history.operations(),
+                            random,
+                            operation -> hasResponse(operation, DeleteRangeResponse.class))
                     .map(index -> {
                         Operation delete = history.operations().get(index);
-                        DeleteRangeResponse answer = (DeleteRangeResponse) answer(delete);
+                        DeleteRangeResponse response = (DeleteRangeResponse) response(delete);
                         return withOperation(
                                 history,
                                 index,
-                                delete.withResponse(answer.toBuilder()
-                                        .setDeleted(answer.getDeleted() + 1)
+                                delete.withResponse(response.toBuilder()
+                                        .setDeleted(response.getDeleted() + 1)
                                         .build()));
                     });
         }
     },
-    ANSWER_FROM_BEFORE_ALL {
+    MOVE_PUT_TO_START {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, put -> isAnsweredPut(put) && hasOlder(history, put))
+            return randomIndex(history.operations(), random, put -> isSuccessfulPut(put) && hasOlder(history, put))
                     .map(index -> movedTo(history, index, Long.MIN_VALUE / 2));
         }
     },
-    ANSWER_AFTER_ALL {
+    MOVE_PUT_TO_END {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
-                            put -> isAnsweredPut(put)
+                            put -> isSuccessfulPut(put)
                                     && history.operations().stream()
-                                            .anyMatch(other -> isAnswered(other) && revision(other) > revision(put)))
+                                            .anyMatch(other -> isSuccess(other) && revision(other) > revision(put)))
                     .map(index -> movedTo(history, index, Long.MAX_VALUE / 2));
         }
     },
     EXECUTE_BEFORE_THE_CALL {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
                             operation -> operation.request() instanceof PutRequest put
@@ -307,30 +310,31 @@ enum Mutation {
                             Histories.at(history.operations().get(index), Long.MAX_VALUE / 2, Long.MAX_VALUE)));
         }
     },
-    REFUSE_WHAT_WAS_EXECUTED {
+    REJECT_EXECUTED_PUT {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, Histories::isAnsweredPut)
+            return randomIndex(history.operations(), random, Histories::isSuccessfulPut)
                     .map(index -> withOperation(
                             history,
                             index,
-                            Histories.with(history.operations().get(index), new Operation.Refused("no"))));
+                            Histories.with(history.operations().get(index), new Operation.Failure("no"))));
         }
     },
-    REFUSE_AS_FUTURE_WHAT_IS_PAST {
+    REJECT_PAST_REVISION_AS_FUTURE {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, operation -> answered(operation, RangeResponse.class))
+            return randomIndex(history.operations(), random, operation -> hasResponse(operation, RangeResponse.class))
                     .map(index -> withOperation(
                             history,
                             index,
-                            Histories.refused(history.operations().get(index), EtcdError.FUTURE_REVISION)));
+                            Histories.rejected(history.operations().get(index), EtcdError.FUTURE_REVISION)));
         }
     },
-    ANSWER_WHAT_IS_FUTURE {
+    SERVE_FUTURE_REVISION {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(history.operations(), random, operation -> operation.outcome() instanceof Operation.Refused)
+            return randomIndex(
+                            history.operations(), random, operation -> operation.outcome() instanceof Operation.Failure)
                     .map(index -> {
                         Operation read = history.operations().get(index);
                         var present =
@@ -348,11 +352,11 @@ enum Mutation {
     REVOKE_WITHOUT_DELETING {
         @Override
         Optional<History> apply(History history, SplittableRandom random) {
-            return some(
+            return randomIndex(
                             history.operations(),
                             random,
                             operation -> operation.request() instanceof LeaseRevokeRequest
-                                    && isAnswered(operation)
+                                    && isSuccess(operation)
                                     && revision(operation) == lastRevision(history)
                                     && !history.log().isEmpty()
                                     && !isPut(history.log().get(history.log().size() - 1)))
@@ -375,8 +379,8 @@ enum Mutation {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    private static boolean answered(Operation operation, Class<? extends Message> with) {
-        return isAnswered(operation) && with.isInstance(answer(operation));
+    private static boolean hasResponse(Operation operation, Class<? extends Message> with) {
+        return isSuccess(operation) && with.isInstance(response(operation));
     }
 
     private static boolean logHas(History history, ByteString value) {
@@ -386,9 +390,9 @@ enum Mutation {
 
     private static boolean hasOlder(History history, Operation put) {
         return history.operations().stream()
-                .anyMatch(other -> isAnswered(other)
+                .anyMatch(other -> isSuccess(other)
                         && other.callNanos() != put.callNanos()
-                        && Operation.saysChanged(answer(other))
+                        && Operation.modifiedStore(response(other))
                         && revision(other) < revision(put));
     }
 
@@ -396,9 +400,9 @@ enum Mutation {
         return withOperation(history, index, Histories.at(history.operations().get(index), nanos, nanos + 1));
     }
 
-    private static KeyValue before(History history, KeyValue pair) {
-        return SimulatedHistory.upTo(history.log(), pair.getModRevision() - 1)
-                .pairs(pair.getKey(), ByteString.EMPTY, pair.getModRevision() - 1)
+    private static KeyValue before(History history, KeyValue keyValue) {
+        return SimulatedHistory.upTo(history.log(), keyValue.getModRevision() - 1)
+                .keyValues(keyValue.getKey(), ByteString.EMPTY, keyValue.getModRevision() - 1)
                 .get(0);
     }
 

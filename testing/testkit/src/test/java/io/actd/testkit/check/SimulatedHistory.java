@@ -25,7 +25,7 @@ final class SimulatedHistory {
     private static final int LEASES = 3;
     private static final int MEMBERS = 2;
     private static final int NANOS_APART = 100;
-    private static final int LONGEST_NANOS = 250;
+    private static final int MAX_LATENCY_NANOS = 250;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("key ");
 
     private final SplittableRandom random;
@@ -34,16 +34,16 @@ final class SimulatedHistory {
     private final List<Operation> operations = new ArrayList<>();
     private final long[] applied = new long[MEMBERS];
     private final Timeline timeline = new Timeline();
-    private final boolean asksForThePast;
+    private final boolean readsHistory;
     private final boolean compacts;
 
     /** The times at which revisions were made, from revision 1 on, and the times of compactions with their revisions. */
     static final class Timeline {
-        private final List<Long> made = new ArrayList<>(List.of(0L));
+        private final List<Long> createdNanos = new ArrayList<>(List.of(0L));
         private final TreeMap<Long, Long> compactions = new TreeMap<>(); // by time
 
-        long made(long revision) {
-            return made.get((int) revision - 1);
+        long createdNanos(long revision) {
+            return createdNanos.get((int) revision - 1);
         }
 
         long compactedAt(long nanos) {
@@ -56,10 +56,10 @@ final class SimulatedHistory {
         }
     }
 
-    private SimulatedHistory(long seed, int keys, boolean asksForThePast, boolean compacts) {
+    private SimulatedHistory(long seed, int keys, boolean readsHistory, boolean compacts) {
         random = new SplittableRandom(seed);
         this.keys = keys;
-        this.asksForThePast = asksForThePast;
+        this.readsHistory = readsHistory;
         this.compacts = compacts;
         Arrays.fill(applied, 1);
     }
@@ -93,39 +93,39 @@ final class SimulatedHistory {
         return new History(history.operations, log(history.model), List.of());
     }
 
-    private void step(long moment) {
-        Message request = request((int) (moment / NANOS_APART));
-        long call = moment - random.nextInt(LONGEST_NANOS);
+    private void step(long nanos) {
+        Message request = request((int) (nanos / NANOS_APART));
+        long call = nanos - random.nextInt(MAX_LATENCY_NANOS);
         boolean unknown = random.nextInt(8) == 0;
         if (unknown && random.nextBoolean()) {
             operations.add(Operation.unknown(0, request, call));
             return;
         }
-        Operation.Outcome outcome = execute(request, moment);
+        Operation.Outcome outcome = execute(request, nanos);
         operations.add(
                 unknown
                         ? Operation.unknown(0, request, call)
-                        : new Operation(0, "", request, call, moment + random.nextInt(LONGEST_NANOS), outcome));
+                        : new Operation(0, "", request, call, nanos + random.nextInt(MAX_LATENCY_NANOS), outcome));
     }
 
-    private Operation.Outcome execute(Message request, long moment) {
-        long asked =
+    private Operation.Outcome execute(Message request, long nanos) {
+        long requested =
                 switch (request) {
                     case RangeRequest range -> range.getRevision();
                     case CompactionRequest compaction -> compaction.getRevision();
                     default -> 0;
                 };
         boolean compaction = request instanceof CompactionRequest;
-        if (asked > model.revision()) return new Operation.Refused(EtcdError.FUTURE_REVISION.text());
-        if (asked > 0 && asked < timeline.compacted() + (compaction ? 1 : 0))
-            return new Operation.Refused(EtcdError.COMPACTED.text());
-        if (compaction) timeline.compactions.put(moment, asked);
+        if (requested > model.revision()) return new Operation.Failure(EtcdError.FUTURE_REVISION.text());
+        if (requested > 0 && requested < timeline.compacted() + (compaction ? 1 : 0))
+            return new Operation.Failure(EtcdError.COMPACTED.text());
+        if (compaction) timeline.compactions.put(nanos, requested);
         Message response = model.apply(request).response();
-        if (model.revision() > timeline.made.size()) timeline.made.add(moment);
-        return new Operation.Answered(response);
+        if (model.revision() > timeline.createdNanos.size()) timeline.createdNanos.add(nanos);
+        return new Operation.Success(response);
     }
 
-    private void serializableRead(long moment) {
+    private void serializableRead(long nanos) {
         int member = random.nextInt(MEMBERS);
         applied[member] += random.nextLong(model.revision() - applied[member] + 1);
         var request = RangeRequest.newBuilder()
@@ -135,11 +135,11 @@ final class SimulatedHistory {
                 .build();
         Message response = upTo(log(model), applied[member]).evaluate(request).response();
         operations.add(new Operation(
-                READER, "m" + member, request, moment, moment + NANOS_APART / 2, new Operation.Answered(response)));
+                READER, "m" + member, request, nanos, nanos + NANOS_APART / 2, new Operation.Success(response)));
     }
 
     private Message request(int number) {
-        if (asksForThePast && random.nextInt(6) == 0) return past();
+        if (readsHistory && random.nextInt(6) == 0) return historicalRange();
         if (compacts && random.nextInt(8) == 0) return compaction();
         return switch (random.nextInt(10)) {
             case 0, 1, 2 -> put(number, "");
@@ -165,7 +165,7 @@ final class SimulatedHistory {
     }
 
     /** A read at a random revision, which may also be in the future. */
-    private RangeRequest past() {
+    private RangeRequest historicalRange() {
         return RangeRequest.newBuilder()
                 .setKey(KeyRange.ZERO)
                 .setRangeEnd(KeyRange.ZERO)

@@ -27,8 +27,8 @@ final class SimulatedLeases {
     static final long END_NANOS = 40_000;
 
     private static final long READ_EVERY_NANOS = 50;
-    private static final long LONGEST_SILENCE_NANOS = 200;
-    private static final long SECURE_NANOS = 3 * READ_EVERY_NANOS; // long enough for a read to show it
+    private static final long MAX_OUTAGE_NANOS = 200;
+    private static final long MARGIN_NANOS = 3 * READ_EVERY_NANOS; // long enough for a read to show it
 
     /** A mistake that a server could make with a lease, and the promise that it breaks. */
     enum Flaw {
@@ -45,11 +45,11 @@ final class SimulatedLeases {
         /** Says that the lease does not exist, but leaves its only key. */
         ONLY_KEY_LEFT(Rule.LEASE_LEAVES_NOTHING),
         /** Accepts a put with the lease after the lease has ended. */
-        PUT_AFTER_ITS_END(Rule.LEASE_LEAVES_NOTHING),
+        PUT_AFTER_EXPIRY(Rule.LEASE_LEAVES_NOTHING),
         /** Renews the lease after it has ended and its key is gone. */
         REVIVED(Rule.LEASE_STAYS_GONE),
         /** Renews the lease after telling its holder that it does not exist. */
-        RENEWED_AFTER_REFUSAL(Rule.LEASE_STAYS_GONE),
+        RENEWED_AFTER_NOT_FOUND(Rule.LEASE_STAYS_GONE),
         /** Renews the lease after it was revoked. */
         RENEWED_AFTER_REVOCATION(Rule.LEASE_STAYS_GONE);
 
@@ -65,13 +65,13 @@ final class SimulatedLeases {
     }
 
     /** The history of all calls, and the story of each lease as its holder saw it. */
-    record Seen(History history, List<LeaseHistory> stories) {}
+    record Recording(History history, List<LeaseHistory> leases) {}
 
     private record Change(long atNanos, String key, int lease, boolean put) {}
 
     private final SplittableRandom random;
     private final List<Change> changes = new ArrayList<>();
-    private final List<LeaseHistory> stories = new ArrayList<>();
+    private final List<LeaseHistory> leases = new ArrayList<>();
     private final List<Operation> operations = new ArrayList<>();
     private final List<Operation> revocations = new ArrayList<>(); // not answered yet
     private final long newLeaderNanos;
@@ -81,18 +81,18 @@ final class SimulatedLeases {
         newLeaderNanos = random.nextBoolean() ? END_NANOS : 2_000 + random.nextLong(8_000);
     }
 
-    static Seen correct(long seed) {
+    static Recording correct(long seed) {
         SimulatedLeases leases = new SimulatedLeases(seed);
         for (int i = 1; i <= 5; i++) leases.addCorrect(i);
-        return leases.seen();
+        return leases.recording();
     }
 
     /** The first lease has the flaw; the others are correct. */
-    static Seen flawed(long seed, Flaw flaw) {
+    static Recording flawed(long seed, Flaw flaw) {
         SimulatedLeases leases = new SimulatedLeases(seed);
         leases.addFlawed(flaw);
         for (int i = 2; i <= 5; i++) leases.addCorrect(i);
-        return leases.seen();
+        return leases.recording();
     }
 
     private long ttlNanos() {
@@ -143,15 +143,15 @@ final class SimulatedLeases {
         long due = tried + ttl;
         switch (flaw) {
             case EARLY -> {
-                long end = tried + random.nextLong(ttl - 2 * SECURE_NANOS);
+                long end = tried + random.nextLong(ttl - 2 * MARGIN_NANOS);
                 add(id, ttl, renewals, false, tried, end, LeaseHistory.NEVER);
             }
             case LOST -> add(id, ttl, renewals, false, tried, due, call + random.nextLong(ttl));
             case LATE -> {
                 long promoted = newLeaderNanos < END_NANOS ? newLeaderNanos : 0;
-                long owed = promoted + ttl + ELECTION_NANOS;
-                long late = GRACE_NANOS + LONGEST_SILENCE_NANOS + SECURE_NANOS + random.nextLong(1_000);
-                add(id, ttl, renewals, false, tried, Math.max(due, owed) + late, LeaseHistory.NEVER);
+                long extended = promoted + ttl + ELECTION_NANOS;
+                long late = GRACE_NANOS + MAX_OUTAGE_NANOS + MARGIN_NANOS + random.nextLong(1_000);
+                add(id, ttl, renewals, false, tried, Math.max(due, extended) + late, LeaseHistory.NEVER);
             }
             case IMMORTAL -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, LeaseHistory.NEVER);
             case KEY_LEFT -> {
@@ -159,16 +159,16 @@ final class SimulatedLeases {
                 changes.add(new Change(call + 1, "another", id, true));
             }
             case ONLY_KEY_LEFT -> add(id, ttl, renewals, false, tried, LeaseHistory.NEVER, due);
-            case PUT_AFTER_ITS_END -> {
+            case PUT_AFTER_EXPIRY -> {
                 add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
                 changes.add(new Change(due + 1, "another", id, true));
                 changes.add(new Change(due + 2, "another", id, false));
             }
             case REVIVED -> {
-                renewals.add(new Renewal(due + SECURE_NANOS, due + SECURE_NANOS + 10));
+                renewals.add(new Renewal(due + MARGIN_NANOS, due + MARGIN_NANOS + 10));
                 add(id, ttl, renewals, false, tried, due, LeaseHistory.NEVER);
             }
-            case RENEWED_AFTER_REFUSAL -> {
+            case RENEWED_AFTER_NOT_FOUND -> {
                 renewals.add(new Renewal(due + 2, due + 3));
                 add(id, ttl, renewals, false, tried, due, due + 1);
             }
@@ -182,13 +182,13 @@ final class SimulatedLeases {
     }
 
     private void add(
-            int id, long ttl, List<Renewal> renewals, boolean revoked, long tried, long endNanos, long refusedNanos) {
+            int id, long ttl, List<Renewal> renewals, boolean revoked, long tried, long endNanos, long notFoundNanos) {
         String key = "of lease " + id;
         changes.add(new Change(renewals.get(0).callNanos(), key, id, true));
         if (endNanos != LeaseHistory.NEVER) changes.add(new Change(endNanos, key, id, false));
         boolean watched = endNanos != LeaseHistory.NEVER && random.nextBoolean();
         long deleted = watched ? endNanos + random.nextLong(2 * GRACE_NANOS) : LeaseHistory.NEVER;
-        stories.add(new LeaseHistory(id, key, ttl, renewals, revoked, tried, refusedNanos, deleted));
+        leases.add(new LeaseHistory(id, key, ttl, renewals, revoked, tried, notFoundNanos, deleted));
     }
 
     private void revoke(int id, long atNanos) {
@@ -196,40 +196,40 @@ final class SimulatedLeases {
         revocations.add(Operation.unknown(1, request, atNanos - 10));
     }
 
-    private Seen seen() {
+    private Recording recording() {
         changes.sort(Comparator.comparingLong(Change::atNanos));
         List<Event> log = new ArrayList<>();
         for (Change change : changes) {
-            var pair = KeyValue.newBuilder()
+            var keyValue = KeyValue.newBuilder()
                     .setKey(ByteString.copyFromUtf8(change.key()))
                     .setLease(change.put() ? change.lease() : 0)
                     .setModRevision(log.size() + 2L);
             log.add(Event.newBuilder()
                     .setType(change.put() ? Event.EventType.PUT : Event.EventType.DELETE)
-                    .setKv(pair)
+                    .setKv(keyValue)
                     .build());
         }
-        long silentNanos = newLeaderNanos - random.nextLong(LONGEST_SILENCE_NANOS);
+        long outageStartNanos = newLeaderNanos - random.nextLong(MAX_OUTAGE_NANOS);
         for (long at = 0; at < END_NANOS; at += READ_EVERY_NANOS) {
             operations.add(read(at));
-            if (at < silentNanos || at >= newLeaderNanos) operations.add(write(at));
+            if (at < outageStartNanos || at >= newLeaderNanos) operations.add(write(at));
         }
         for (Operation revocation : revocations) {
-            var answer = LeaseRevokeResponse.newBuilder().setHeader(header(revocation.callNanos() + 10));
-            operations.add(Operation.answered(
-                    1, revocation.request(), revocation.callNanos(), revocation.callNanos() + 20, answer.build()));
+            var response = LeaseRevokeResponse.newBuilder().setHeader(header(revocation.callNanos() + 10));
+            operations.add(Operation.success(
+                    1, revocation.request(), revocation.callNanos(), revocation.callNanos() + 20, response.build()));
         }
-        return new Seen(new History(operations, log, List.of()), stories);
+        return new Recording(new History(operations, log, List.of()), leases);
     }
 
     private Operation read(long nanos) {
-        var answer = RangeResponse.newBuilder().setHeader(header(nanos + random.nextInt(10)));
-        return Operation.answered(0, RangeRequest.getDefaultInstance(), nanos, nanos + 10, answer.build());
+        var response = RangeResponse.newBuilder().setHeader(header(nanos + random.nextInt(10)));
+        return Operation.success(0, RangeRequest.getDefaultInstance(), nanos, nanos + 10, response.build());
     }
 
     private Operation write(long nanos) {
         var header = header(nanos + random.nextInt(10)).toBuilder().setRaftTerm(nanos < newLeaderNanos ? 2 : 3);
-        return Operation.answered(
+        return Operation.success(
                 0,
                 PutRequest.getDefaultInstance(),
                 nanos,

@@ -16,15 +16,15 @@ import java.util.SplittableRandom;
  * be compacted by then: the server leaves out their previous pairs, or cancels the watch.
  */
 final class SimulatedWatch {
-    private static final int LATEST_NANOS = 400;
-    private static final int WAY_NANOS = 50;
+    private static final int MAX_DELAY_NANOS = 400;
+    private static final int MAX_LATENCY_NANOS = 50;
 
     private final SplittableRandom random;
     private final boolean prevKv;
     private final SimulatedHistory.Timeline timeline;
-    private final List<History.Answer> answers = new ArrayList<>();
+    private final List<History.TimedResponse> responses = new ArrayList<>();
     private long now;
-    private boolean overtaken;
+    private boolean cancelled;
 
     private SimulatedWatch(SplittableRandom random, boolean prevKv, SimulatedHistory.Timeline timeline) {
         this.random = random;
@@ -39,74 +39,76 @@ final class SimulatedWatch {
         boolean prevKv = which != 2 || random.nextBoolean();
         long start = 1 + random.nextInt(10);
         SimulatedWatch watch = new SimulatedWatch(random, prevKv, timeline);
-        var unanswered = new History.Watch(from, end, start, which != 2, which != 3, prevKv, List.of());
-        watch.run(log, unanswered);
-        return new History.Watch(from, end, start, which != 2, which != 3, prevKv, watch.answers);
+        var request = new History.Watch(from, end, start, which != 2, which != 3, prevKv, List.of());
+        watch.run(log, request);
+        return new History.Watch(from, end, start, which != 2, which != 3, prevKv, watch.responses);
     }
 
     private void run(List<Event> log, History.Watch wanted) {
         add(created());
         Map<ByteString, KeyValue> live = new HashMap<>();
-        WatchResponse.Builder answer = WatchResponse.newBuilder();
+        WatchResponse.Builder response = WatchResponse.newBuilder();
         long last = 1;
         for (Event event : log) {
-            if (overtaken) return;
+            if (cancelled) return;
             long revision = event.getKv().getModRevision();
             if (revision != last) {
                 boolean more = random.nextInt(5) == 0; // one answer may hold several revisions
-                if (!more) answer = send(answer, last);
+                if (!more) response = send(response, last);
                 last = revision;
             }
             KeyValue before = live.get(event.getKv().getKey());
             if (event.getType() == Event.EventType.PUT) live.put(event.getKv().getKey(), event.getKv());
             else live.remove(event.getKv().getKey());
-            if (revision >= wanted.from() && isWanted(wanted, event))
-                answer.addEvents(
+            if (revision >= wanted.from() && matches(wanted, event))
+                response.addEvents(
                         prevKv && before != null
                                 ? event.toBuilder().setPrevKv(before).build()
                                 : event);
         }
-        send(answer, last);
+        send(response, last);
     }
 
-    private static boolean isWanted(History.Watch watch, Event event) {
+    private static boolean matches(History.Watch watch, Event event) {
         boolean put = event.getType() == Event.EventType.PUT;
         return KeyRange.contains(watch.key(), watch.rangeEnd(), event.getKv().getKey())
                 && (put ? watch.puts() : watch.deletes());
     }
 
-    private WatchResponse.Builder send(WatchResponse.Builder answer, long revision) {
-        now = Math.max(now, timeline.made(revision) + random.nextInt(LATEST_NANOS));
+    private WatchResponse.Builder send(WatchResponse.Builder response, long revision) {
+        now = Math.max(now, timeline.createdNanos(revision) + random.nextInt(MAX_DELAY_NANOS));
         long compacted = timeline.compactedAt(now);
-        if (answer.getEventsCount() > 0
-                && Histories.revision(answer.getEvents(0)) < compacted
+        if (response.getEventsCount() > 0
+                && Histories.revision(response.getEvents(0)) < compacted
                 && random.nextBoolean()) {
-            overtaken = true;
+            cancelled = true;
             add(WatchResponse.newBuilder()
                     .setCanceled(true)
                     .setCompactRevision(compacted)
                     .build());
-            return answer;
+            return response;
         }
-        if (answer.getEventsCount() > 0)
-            add(withoutCompacted(answer, compacted).setHeader(header(revision)).build());
+        if (response.getEventsCount() > 0)
+            add(withoutCompacted(response, compacted)
+                    .setHeader(header(revision))
+                    .build());
         if (random.nextInt(8) == 0)
             add(WatchResponse.newBuilder().setHeader(header(revision)).build());
         if (random.nextInt(8) == 0) add(created());
         return WatchResponse.newBuilder();
     }
 
-    private void add(WatchResponse answer) {
-        now += random.nextInt(WAY_NANOS);
-        answers.add(new History.Answer(now, answer));
+    private void add(WatchResponse response) {
+        now += random.nextInt(MAX_LATENCY_NANOS);
+        responses.add(new History.TimedResponse(now, response));
     }
 
     /** Leaves out previous pairs that are compacted (spec W-12, C-4). */
-    private static WatchResponse.Builder withoutCompacted(WatchResponse.Builder answer, long compacted) {
-        for (Event.Builder event : answer.getEventsBuilderList()) {
+    private static WatchResponse.Builder withoutCompacted(WatchResponse.Builder response, long compacted) {
+        for (Event.Builder event : response.getEventsBuilderList()) {
             if (event.getKv().getModRevision() <= compacted) event.clearPrevKv();
         }
-        return answer;
+        return response;
     }
 
     static WatchResponse created() {

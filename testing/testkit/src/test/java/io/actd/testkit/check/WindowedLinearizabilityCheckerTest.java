@@ -1,12 +1,12 @@
 package io.actd.testkit.check;
 
-import static io.actd.testkit.check.HistoryFixtures.answered;
-import static io.actd.testkit.check.HistoryFixtures.found;
 import static io.actd.testkit.check.HistoryFixtures.get;
-import static io.actd.testkit.check.HistoryFixtures.pair;
+import static io.actd.testkit.check.HistoryFixtures.keyValue;
 import static io.actd.testkit.check.HistoryFixtures.put;
 import static io.actd.testkit.check.HistoryFixtures.putAt;
 import static io.actd.testkit.check.HistoryFixtures.putEvent;
+import static io.actd.testkit.check.HistoryFixtures.rangeAt;
+import static io.actd.testkit.check.HistoryFixtures.success;
 import static io.actd.testkit.check.HistoryFixtures.unknown;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,21 +16,21 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WindowedLinearizabilityCheckerTest {
-    private static final Event FIRST = putEvent(pair("k", "a", 2, 2, 1));
-    private static final Event SECOND = putEvent(pair("k", "b", 2, 3, 2));
+    private static final Event FIRST = putEvent(keyValue("k", "a", 2, 2, 1));
+    private static final Event SECOND = putEvent(keyValue("k", "b", 2, 3, 2));
 
     private static WindowedLinearizabilityChecker.Result search(List<Event> log, Operation... operations) {
         return WindowedLinearizabilityChecker.check(new History(List.of(operations), log, List.of()), 1);
     }
 
     @Test
-    void windowsBeginWhereNothingIsUnderWay() {
+    void noCallInFlight_startsNewWindow() {
         var result = search(
                 List.of(FIRST, SECOND),
-                answered(put("k", "a"), 0, 10, putAt(2)),
-                answered(get("k"), 5, 12, found(2, FIRST.getKv())),
-                answered(put("k", "b"), 20, 22, putAt(3)),
-                answered(get("k"), 30, 32, found(3, SECOND.getKv())));
+                success(put("k", "a"), 0, 10, putAt(2)),
+                success(get("k"), 5, 12, rangeAt(2, FIRST.getKv())),
+                success(put("k", "b"), 20, 22, putAt(3)),
+                success(get("k"), 30, 32, rangeAt(3, SECOND.getKv())));
         assertEquals(new WindowedLinearizabilityChecker.Result(3, 4, List.of()), result);
     }
 
@@ -38,9 +38,9 @@ class WindowedLinearizabilityCheckerTest {
     void staleReadInALaterWindow_isFound() {
         var result = search(
                 List.of(FIRST, SECOND),
-                answered(put("k", "a"), 0, 10, putAt(2)),
-                answered(put("k", "b"), 20, 22, putAt(3)),
-                answered(get("k"), 30, 32, found(3, FIRST.getKv())));
+                success(put("k", "a"), 0, 10, putAt(2)),
+                success(put("k", "b"), 20, 22, putAt(3)),
+                success(get("k"), 30, 32, rangeAt(3, FIRST.getKv())));
         assertEquals(3, result.windows());
         assertEquals(1, result.failures().size());
         assertTrue(
@@ -49,14 +49,14 @@ class WindowedLinearizabilityCheckerTest {
     }
 
     @Test
-    void windowsEndBehindRevisions_whereSomethingIsAlwaysUnderWay() {
-        var always = answered(get("k"), 0, 100, found(3, SECOND.getKv()));
+    void callAlwaysInFlight_sampleSplitsByRevision() {
+        var always = success(get("k"), 0, 100, rangeAt(3, SECOND.getKv()));
         var history = new History(
                 List.of(
                         always,
-                        answered(put("k", "a"), 1, 10, putAt(2)),
-                        answered(get("k"), 5, 50, found(2, FIRST.getKv())),
-                        answered(put("k", "b"), 20, 22, putAt(3))),
+                        success(put("k", "a"), 1, 10, putAt(2)),
+                        success(get("k"), 5, 50, rangeAt(2, FIRST.getKv())),
+                        success(put("k", "b"), 20, 22, putAt(3))),
                 List.of(FIRST, SECOND),
                 List.of());
         assertEquals(
@@ -67,22 +67,24 @@ class WindowedLinearizabilityCheckerTest {
                 WindowedLinearizabilityChecker.sample(history, 1, 1));
         var stale = List.of(
                 always,
-                answered(put("k", "a"), 1, 10, putAt(2)),
-                answered(put("k", "b"), 20, 22, putAt(3)),
-                answered(get("k"), 30, 50, found(3, FIRST.getKv())));
-        var damaged = new History(stale, List.of(FIRST, SECOND), List.of());
+                success(put("k", "a"), 1, 10, putAt(2)),
+                success(put("k", "b"), 20, 22, putAt(3)),
+                success(get("k"), 30, 50, rangeAt(3, FIRST.getKv())));
+        var staleHistory = new History(stale, List.of(FIRST, SECOND), List.of());
         assertEquals(
                 1,
-                WindowedLinearizabilityChecker.sample(damaged, 1, 9).failures().size());
+                WindowedLinearizabilityChecker.sample(staleHistory, 1, 9)
+                        .failures()
+                        .size());
     }
 
     @Test
-    void staleReadThatSaysSo_isFoundAtTheCut() {
+    void staleReadWithOldHeader_isFoundAtWindowBoundary() {
         var history = new History(
                 List.of(
-                        answered(put("k", "a"), 1, 10, putAt(2)),
-                        answered(put("k", "b"), 20, 22, putAt(3)),
-                        answered(get("k"), 30, 50, found(2, FIRST.getKv()))),
+                        success(put("k", "a"), 1, 10, putAt(2)),
+                        success(put("k", "b"), 20, 22, putAt(3)),
+                        success(get("k"), 30, 50, rangeAt(2, FIRST.getKv()))),
                 List.of(FIRST, SECOND),
                 List.of());
         assertEquals(
@@ -95,10 +97,10 @@ class WindowedLinearizabilityCheckerTest {
     void writeOfUnknownOutcome_mayHappenInAnyWindow() {
         var result = search(
                 List.of(FIRST, SECOND),
-                answered(put("k", "a"), 0, 10, putAt(2)),
+                success(put("k", "a"), 0, 10, putAt(2)),
                 unknown(put("k", "b"), 11),
-                answered(get("k"), 20, 22, found(2, FIRST.getKv())),
-                answered(get("k"), 30, 32, found(3, SECOND.getKv())));
+                success(get("k"), 20, 22, rangeAt(2, FIRST.getKv())),
+                success(get("k"), 30, 32, rangeAt(3, SECOND.getKv())));
         assertEquals(new WindowedLinearizabilityChecker.Result(3, 3, List.of()), result);
     }
 }

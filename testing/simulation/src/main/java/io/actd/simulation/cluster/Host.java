@@ -40,9 +40,9 @@ import scala.concurrent.ExecutionContext;
 
 /**
  * A machine that runs one member on one disk, one process after another. Each time a process ends, the machine tells its
- * {@link Owner}, which may start the next.
+ * {@link Listener}, which may start the next.
  */
-public final class Machine {
+public final class Host {
     /** 2026-01-01, for ids and log lines. */
     private static final long EPOCH_MILLIS = 1_767_225_600_000L;
 
@@ -72,7 +72,7 @@ public final class Machine {
     }
 
     /** The reason for the end of a process. */
-    public enum End {
+    public enum ExitCause {
         /** {@code kill -9}: all written data are kept. */
         KILLED,
         /** Power loss: unsynced data may be lost. */
@@ -80,23 +80,23 @@ public final class Machine {
         /** The member stopped itself. */
         EXITED,
         /** A bit of its files was flipped, and the member refused to start. */
-        REFUSED
+        START_REJECTED
     }
 
     /** Hears of the events of a machine: the start and the end of each process, and failures of the disk. */
-    public interface Owner {
-        void starts(Machine machine);
+    public interface Listener {
+        void onMemberStart(Host host);
 
         /** The machine has another disk, without the member's earlier votes and acknowledgements. */
-        void forgets(Machine machine);
+        void onDiskReplaced(Host host);
 
         /** The reader that gets all batches which this machine's next process recovers and writes. */
-        ObservedJournal.Reader reader(Machine machine);
+        ObservedJournal.Listener walListener(Host host);
 
         /** An operation of its disk failed. */
-        void diskFailed(Machine machine, Operation operation, Path path);
+        void onDiskFailure(Host host, Operation operation, Path path);
 
-        void ended(Machine machine, End end, @Nullable Throwable reason);
+        void onProcessExit(Host host, ExitCause cause, @Nullable Throwable reason);
     }
 
     /** One run of the member, from its start to its end. */
@@ -115,67 +115,68 @@ public final class Machine {
     }
 
     /** The planned end of a process at a failpoint. */
-    private record Trap(End how, Runnable died) {}
+    private record Trap(ExitCause cause, Runnable died) {}
 
     private final String name;
     private final SimulatedNetwork network;
     private final RunQueue queue;
     private final SplittableRandom random;
     private final FaultyDisk disk;
-    private final Owner owner;
-    private final Set<Runnable> onEnd = new LinkedHashSet<>();
+    private final Listener owner;
+    private final Set<Runnable> addExitHook = new LinkedHashSet<>();
     private final Map<String, Trap> traps = new HashMap<>();
-    private final BootstrappingProcess.Others others;
+    private final BootstrappingProcess.Peers others;
     /** The configuration from its command line. */
     private MemberConfig flags;
 
     private MemberConfig config;
     private boolean inService = true;
-    private boolean mayEnd;
-    private boolean hasForgotten;
+    private boolean allowExit;
+    private boolean hasLostState;
     /** True once its disk has been away: only then can the member have been replaced without knowing it. */
     private boolean watchesPlace;
 
     private boolean takesAnyDisk;
     private boolean off;
-    private boolean losesCalls;
-    private long lostCalls;
-    private double clockRate = 1;
+    private boolean dropClientCalls;
+    private long droppedCalls;
+    private double setClockRate = 1;
     private long epochOffsetMillis;
     private int lives;
     private long failuresAtStart;
     private long errorsAtStart;
-    private long endsByDiskErrors;
+    private long diskErrorExits;
     private @Nullable Life life;
 
     /** @param neighbours the list of all machines, which may still be filled */
-    public Machine(
+    public Host(
             String name,
             MemberConfig config,
             SimulatedNetwork network,
             RunQueue queue,
             SplittableRandom random,
-            Owner owner,
-            List<Machine> neighbours) {
+            Listener owner,
+            List<Host> neighbours) {
         this.name = name;
         this.config = config;
         this.flags = config;
-        this.others = new BootstrappingProcess.Others() {
+        this.others = new BootstrappingProcess.Peers() {
             @Override
-            public List<Machine> all() {
+            public List<Host> all() {
                 return neighbours;
             }
 
             @Override
-            public boolean reach(Machine from, Machine to) {
-                return network.reaches(from.memberId(), to.memberId());
+            public boolean canReach(Host from, Host to) {
+                return network.isConnected(from.memberId(), to.memberId());
             }
         };
         this.network = network;
         this.queue = queue;
         this.random = random;
         this.owner = owner;
-        this.disk = new FaultyDisk(name, queue, random, (operation, path) -> owner.diskFailed(this, operation, path));
+        this.disk =
+                new FaultyDisk(name, queue, random, (operation, path) -> owner.onDiskFailure(this, operation, path));
     }
 
     public String name() {
@@ -200,81 +201,81 @@ public final class Machine {
     }
 
     /** True if its process should be started again after its end. */
-    public boolean isToRun() {
+    public boolean shouldRun() {
         return inService && !off;
     }
 
     /** Forbids or allows starting the machine. */
-    public void keepsOff(boolean isOff) {
+    public void setPoweredOff(boolean isOff) {
         off = isOff;
     }
 
     /** With {@code true}, all calls of clients to this machine are lost. */
-    public void losesCalls(boolean all) {
-        losesCalls = all;
+    public void dropClientCalls(boolean all) {
+        dropClientCalls = all;
     }
 
     /** Whether a call arrives at this machine. A lost call is counted. */
-    public boolean isReached() {
-        if (losesCalls) lostCalls++;
-        return !losesCalls;
+    public boolean acceptCall() {
+        if (dropClientCalls) droppedCalls++;
+        return !dropClientCalls;
     }
 
     /** The number of lost calls. */
-    public long lostCalls() {
-        return lostCalls;
+    public long droppedCalls() {
+        return droppedCalls;
     }
 
-    /** Takes the machine out of service until {@link #enlist}. */
-    public void retire() {
+    /** Takes the machine out of service until {@link #recommission}. */
+    public void decommission() {
         inService = false;
     }
 
     /** The member is about to be removed, so it may end by itself. */
-    public void mayEnd() {
-        mayEnd = true;
+    public void allowExit() {
+        allowExit = true;
     }
 
     /** True if the member may end by itself. */
-    public boolean isAllowedToEnd() {
-        return mayEnd || !inService;
+    public boolean isAllowedToExit() {
+        return allowExit || !inService;
     }
 
     /** Gives the machine an empty disk, and prepares it to join a cluster of these members with this id. */
-    public void enlist(long id, List<io.actd.protocol.api.Member> members) {
+    public void recommission(long id, List<io.actd.protocol.api.Member> members) {
         if (life != null) throw new IllegalStateException(name + " runs");
         config = joining(config, id, members);
         flags = joining(flags, id, flags.initialMembers());
         disk.replace();
         inService = true;
-        mayEnd = false;
+        allowExit = false;
     }
 
     /**
      * Ends the process, and replaces the disk by an empty one. Running the result ends the process again and brings the old disk
      * back.
      */
-    public Runnable loseDisk(End how) {
-        end(how);
-        var own = disk.content();
+    public Runnable loseDisk(ExitCause cause) {
+        stop(cause);
+        var own = disk.currentImage();
         disk.replace();
-        forgets();
+        onDiskReplaced();
         return () -> {
-            end(how);
-            disk.put(own);
+            stop(cause);
+            disk.restore(own);
             watchesPlace = true;
-            forgets();
+            onDiskReplaced();
         };
     }
 
     /** Copies the disk's present content. Running the result ends the process and resets the disk to this content. */
-    public Runnable imageOfDisk() {
-        var image = disk.image();
+    public Runnable backUpDisk() {
+        var image = disk.copyImage();
         return () -> {
-            end(End.KILLED);
-            disk.put(image);
+            stop(ExitCause.KILLED);
+            disk.restore(image);
             watchesPlace = true;
-            forgets();
+            onDiskReplaced();
         };
     }
 
@@ -283,34 +284,34 @@ public final class Machine {
      *
      * @return the process, which the caller must end before the simulation is over
      */
-    public @Nullable VirtualProcess startCopy() {
+    public @Nullable VirtualProcess startClone() {
         if (life == null || !life.opened.isDone()) return null;
         var copied = new FaultyDisk(name + "'", queue, random.split(), (operation, path) -> {});
-        copied.put(disk.image());
-        var process = new VirtualProcess(name + "'", queue, clockRate);
+        copied.restore(disk.copyImage());
+        var process = new VirtualProcess(name + "'", queue, setClockRate);
         var environment =
                 new Environment(clock(process), copied.of(process), random.split(), new Failpoints(), memory());
-        process.soon("start", () -> {
-            var parts = new MemberDependencies(environment, STORAGE, network.elsewhere(process), MemberMetrics.NONE);
+        process.submit("start", () -> {
+            var parts = new MemberDependencies(environment, STORAGE, network.sendOnly(process), MemberMetrics.NONE);
             var guardian = Member.create(restarted(environment), parts, api -> {}, new CompletableFuture<>());
-            SimulatedSystem.create(process, guardian, ObservedJournal.NOBODY);
+            SimulatedSystem.create(process, guardian, ObservedJournal.NO_OP);
         });
         return process;
     }
 
-    private void forgets() {
-        hasForgotten = true;
-        owner.forgets(this);
+    private void onDiskReplaced() {
+        hasLostState = true;
+        owner.onDiskReplaced(this);
     }
 
     /** True from the loss of the disk until the member is a voter again and knows a leader. */
-    public boolean hasForgotten() {
-        if (hasForgotten && votes()) hasForgotten = false;
-        return hasForgotten;
+    public boolean hasLostState() {
+        if (hasLostState && isActiveVoter()) hasLostState = false;
+        return hasLostState;
     }
 
     /** True if the member that runs here is a voter and knows a leader. */
-    public boolean votes() {
+    public boolean isActiveVoter() {
         var api = api();
         return api != null
                 && api.status().hasLeader()
@@ -318,22 +319,22 @@ public final class Machine {
     }
 
     /** True if the member is in the initial cluster. */
-    public boolean isFounder() {
+    public boolean isInitialMember() {
         var urls = flags.self().getPeerURLsList();
         return flags.initialMembers().stream()
                 .anyMatch(member -> member.getPeerURLsList().equals(urls));
     }
 
     /** How often a member stopped itself after an error of its disk, except for a full disk. */
-    public long endsByDiskErrors() {
-        return endsByDiskErrors;
+    public long diskErrorExits() {
+        return diskErrorExits;
     }
 
     /**
      * True if the disk failed or was full since the last start, and this may be the reason for the member's end: it was only a
      * moment ago, or {@code reason} names it.
      */
-    public boolean diskHasFailed(String reason) {
+    public boolean mayHaveFailedOnDisk(String reason) {
         if (disk.failures() == failuresAtStart) return false;
         return queue.now() - disk.lastFailureNanos() <= MOMENT_NANOS
                 || reason.contains(DiskFaults.ERROR)
@@ -366,18 +367,19 @@ public final class Machine {
         var now = life;
         if (now == null) return JoinMessage.NotReady.INSTANCE;
         var member = now.opened.getNow(null);
-        if (member == null) return now.arriving == null ? JoinMessage.NotReady.INSTANCE : now.arriving.answer();
-        if (replacement != 0) now.process.soon("api", () -> ClusterDirectory.registerDisk(member, about, replacement));
+        if (member == null) return now.arriving == null ? JoinMessage.NotReady.INSTANCE : now.arriving.response();
+        if (replacement != 0)
+            now.process.submit("api", () -> ClusterDirectory.registerDisk(member, about, replacement));
         return ClusterDirectory.response(member, api(), about, replacement, 0);
     }
 
     /** From the next start on its clock runs at this rate. */
-    public void clockRate(double rate) {
-        clockRate = rate;
+    public void setClockRate(double rate) {
+        setClockRate = rate;
     }
 
     /** The wall clock jumps; the monotonic one does not. */
-    public void jumpEpoch(long millis) {
+    public void jumpWallClock(long millis) {
         epochOffsetMillis += millis;
     }
 
@@ -410,17 +412,17 @@ public final class Machine {
     }
 
     /** Runs {@code action} when the present process ends, for any reason. */
-    public void onEnd(Runnable action) {
-        onEnd.add(action);
+    public void addExitHook(Runnable action) {
+        addExitHook.add(action);
     }
 
-    /** Takes an {@link #onEnd} back. */
-    public void notOnEnd(Runnable action) {
-        onEnd.remove(action);
+    /** Takes an {@link #addExitHook} back. */
+    public void removeExitHook(Runnable action) {
+        addExitHook.remove(action);
     }
 
     /** From now on its member takes its place in the cluster with an empty disk, too. */
-    public void takeAnyDisk() {
+    public void ignoreDiskIdentity() {
         takesAnyDisk = true;
     }
 
@@ -429,14 +431,14 @@ public final class Machine {
         if (life != null) throw new IllegalStateException(name + " runs already");
         lives++;
         failuresAtStart = disk.failures();
-        errorsAtStart = disk.errors();
-        var process = new VirtualProcess(name, queue, clockRate);
+        errorsAtStart = disk.ioErrors();
+        var process = new VirtualProcess(name, queue, setClockRate);
         var born = new Life(process);
         life = born;
         traps.keySet().forEach(failpoint -> born.failpoints.arm(failpoint, place -> comesBy(process, place)));
         var environment = new Environment(clock(process), disk.of(process), random.split(), born.failpoints, memory());
         queue.trace().event(queue.now(), name, "starts for the " + lives + ". time");
-        process.soon("start", () -> orEnd(born, () -> begin(born, environment)));
+        process.submit("start", () -> orEnd(born, () -> begin(born, environment)));
     }
 
     /** Starts the member. Without a log, the process first asks the others for its id. */
@@ -459,7 +461,7 @@ public final class Machine {
                     run(born, environment, member);
                 }));
         born.arriving = arriving;
-        arriving.ask();
+        arriving.query();
     }
 
     /** Takes the member's id from its log. If the log can not be read, the member itself will refuse to start. */
@@ -486,7 +488,7 @@ public final class Machine {
 
     private void run(Life born, Environment environment, MemberConfig member) {
         config = member;
-        owner.starts(this);
+        owner.onMemberStart(this);
         if (watchesPlace) watchPlace(born);
         var parts = new MemberDependencies(environment, STORAGE, network.of(born.process), MemberMetrics.NONE);
         var guardian = Member.create(
@@ -494,10 +496,10 @@ public final class Machine {
                 parts,
                 api -> {
                     born.opened.complete(api);
-                    disk.isRead();
+                    disk.onFilesOpened();
                 },
                 born.ready);
-        var system = SimulatedSystem.create(born.process, guardian, owner.reader(this));
+        var system = SimulatedSystem.create(born.process, guardian, owner.walListener(this));
         // Runs on the thread that completes the future: its Java form would use a thread of the common pool.
         system.whenTerminated()
                 .onComplete(
@@ -533,20 +535,20 @@ public final class Machine {
     }
 
     /** Ends the process at once. False if none runs, or if a power loss has lost no data. */
-    public boolean end(End how) {
+    public boolean stop(ExitCause cause) {
         var now = life;
         if (now == null) return false;
-        now.process.die();
+        now.process.kill();
         boolean effect = true;
-        if (how == End.POWER_LOST) effect = disk.losePower();
+        if (cause == ExitCause.POWER_LOST) effect = disk.losePower();
         else disk.closeAll();
-        ended(how, null);
+        onProcessExit(cause, null);
         return effect;
     }
 
     /** The next process that reaches this failpoint dies, even a later one; then {@code died} runs. */
-    public void dieAt(String failpoint, End how, Runnable died) {
-        traps.put(failpoint, new Trap(how, died));
+    public void crashAt(String failpoint, ExitCause cause, Runnable died) {
+        traps.put(failpoint, new Trap(cause, died));
         var now = life;
         if (now != null) now.failpoints.arm(failpoint, place -> comesBy(now.process, place));
     }
@@ -555,17 +557,17 @@ public final class Machine {
      * The process dies instead of the disk's operation with this number, counted from the empty disk; then {@code died} runs. If
      * the disk has already had more operations, this applies to the next empty disk.
      */
-    public void dieInFirstStart(int operation, End how, Runnable died) {
+    public void crashInFirstStart(int operation, ExitCause cause, Runnable died) {
         disk.atOperation(operation, () -> {
             disk.atOperation(-1, () -> {});
             queue.trace().event(queue.now(), name, "dies at operation " + operation + " of an empty disk");
             died.run();
-            end(how);
+            stop(cause);
             throw new Died("operation " + operation);
         });
     }
 
-    /** Takes back every {@link #dieAt} and {@link #dieInFirstStart}. */
+    /** Takes back every {@link #crashAt} and {@link #crashInFirstStart}. */
     public void disarm() {
         traps.clear();
         disk.atOperation(-1, () -> {});
@@ -577,23 +579,23 @@ public final class Machine {
             if (trap == null) return;
             queue.trace().event(queue.now(), name, "dies at " + failpoint);
             trap.died().run();
-            end(trap.how());
+            stop(trap.cause());
         }
         throw new Died(failpoint);
     }
 
     private void exited(Life which) {
         if (!which.process.isAlive()) return;
-        which.process.die();
+        which.process.kill();
         disk.closeAll();
         var failure = failure(which);
         if (which.opened.isDone() && isForMemoryLost(failure)) { // the operator repairs damage found earlier
             beginsAnew();
             return;
         }
-        if (disk.errors() > errorsAtStart) endsByDiskErrors++;
-        boolean refused = disk.isDamaged() && !which.opened.isDone() && !diskHasFailed(String.valueOf(failure));
-        ended(refused ? End.REFUSED : End.EXITED, failure);
+        if (disk.ioErrors() > errorsAtStart) diskErrorExits++;
+        boolean refused = disk.isCorrupt() && !which.opened.isDone() && !mayHaveFailedOnDisk(String.valueOf(failure));
+        onProcessExit(refused ? ExitCause.START_REJECTED : ExitCause.EXITED, failure);
     }
 
     private static boolean isForMemoryLost(@Nullable Throwable failure) {
@@ -605,12 +607,12 @@ public final class Machine {
     /** Continues with an empty disk, as the real process does. */
     private void beginsAnew() {
         disk.replace();
-        forgets();
-        ended(End.KILLED, null);
+        onDiskReplaced();
+        onProcessExit(ExitCause.KILLED, null);
     }
 
     private void beginsAnew(Life of) {
-        of.process.die();
+        of.process.kill();
         disk.closeAll();
         beginsAnew();
     }
@@ -628,13 +630,13 @@ public final class Machine {
         });
     }
 
-    private boolean saysReplaced(Machine other) {
+    private boolean saysReplaced(Host other) {
         var its = other.process();
         return other != this
                 && its != null
                 && !its.isPaused()
-                && others.reach(this, other)
-                && others.reach(other, this)
+                && others.canReach(this, other)
+                && others.canReach(other, this)
                 && other.describe(memberId()) instanceof JoinMessage.Described described
                 && described.isReplaced(config.self().getPeerURLsList());
     }
@@ -644,12 +646,12 @@ public final class Machine {
         return of.ready.isDone() ? of.ready.join().failure() : null;
     }
 
-    private void ended(End how, @Nullable Throwable reason) {
+    private void onProcessExit(ExitCause cause, @Nullable Throwable reason) {
         life = null;
-        queue.trace().event(queue.now(), name, "ended: " + how);
-        var actions = List.copyOf(onEnd);
-        onEnd.clear();
+        queue.trace().event(queue.now(), name, "ended: " + cause);
+        var actions = List.copyOf(addExitHook);
+        addExitHook.clear();
         actions.forEach(Runnable::run);
-        owner.ended(this, how, reason);
+        owner.onProcessExit(this, cause, reason);
     }
 }
