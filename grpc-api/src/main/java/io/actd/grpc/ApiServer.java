@@ -47,7 +47,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 
-/** Everything that clients can ask of a member: gRPC, JSON, metrics and health. Thread-safe. */
+/** The client API of a member: gRPC, the JSON gateway, metrics and health endpoints. Thread-safe. */
 public final class ApiServer {
     private final ActorSystem<?> system;
     private final ApiConfig config;
@@ -59,7 +59,7 @@ public final class ApiServer {
     private final HttpEndpoints pages;
 
     /**
-     * Loads many classes, so it is best done while the member joins its cluster.
+     * Loads many classes, so call it while the member is still joining its cluster.
      *
      * @param serving whether all client ports accept connections; health checks fail while it is false
      */
@@ -81,7 +81,10 @@ public final class ApiServer {
         this.pages = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
     }
 
-    /** The whole API as one function, which any pekko-http server can serve. It never fails. */
+    /**
+     * Returns the whole API as one request handler, which any pekko-http server can serve. The handler never throws,
+     * and its stage never fails.
+     */
     public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
         return new RequestRouter(calls, pages, materializer, traffic);
     }
@@ -121,7 +124,10 @@ public final class ApiServer {
         return table;
     }
 
-    /** Fails open streams and waiting calls with {@code etcdserver: server stopped} (spec W-33). Call it before stopping the ports. */
+    /**
+     * Fails open streams and blocking calls with {@code etcdserver: server stopped} (spec W-33). Call it before
+     * stopping the ports.
+     */
     public void stop() {
         chain.stop();
     }

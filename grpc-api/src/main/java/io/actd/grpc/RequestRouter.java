@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends each request to the gRPC or to the HTTP side, by its content type.
+ * Routes each request to the gRPC handler or to the HTTP endpoints, by its content type.
  *
- * <p>Answers whatever happens: the connections expect no failure of their handler.
+ * <p>Always produces a response, because the transport does not expect its handler to fail.
  */
 final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
@@ -57,7 +57,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
                     .withEntity("only gRPC is served here; for HTTP see --listen-client-http-urls\n"));
         }
         boolean post = request.method().equals(HttpMethods.POST);
-        // Without TLS all of HTTP/2 is for gRPC (spec wire.md §9).
+        // Without TLS, HTTP/2 serves only gRPC (spec wire.md §9).
         boolean secure = request.getAttribute(AttributeKeys.sslSession).isPresent();
         if (isHttp2(request) && (!secure || (post && calls.knows(scalaRequest)))) {
             var type = request.entity().getContentType();
@@ -65,7 +65,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
             request.discardEntityBytes(materializer);
             var rejected = GrpcResponses.failed(new GrpcStatus(GrpcStatus.INVALID_ARGUMENT, text))
                     .withStatus(415);
-            // etcd sends no body. A person who tries the bare address is told what to do.
+            // etcd sends no body. A request for "/" probably comes from a person, so it gets a hint.
             return CompletableFuture.completedFuture(
                     request.getUri().path().equals("/")
                             ? rejected.withEntity(
@@ -75,7 +75,9 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
         return pages.handle(request).exceptionally(RequestRouter::broken);
     }
 
-    /** {@code application/grpc} or {@code application/grpc+proto}, over HTTP/2 only: HTTP/1 has no trailers to end with. */
+    /**
+     * {@code application/grpc} or {@code application/grpc+proto}, over HTTP/2 only: gRPC needs trailers for its status.
+     */
     private static boolean isGrpc(HttpRequest request) {
         var type = request.entity().getContentType().mediaType();
         return type.mainType().equals("application")
@@ -88,7 +90,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
     }
 
     private static HttpResponse broken(Throwable failure) {
-        log.error("a request could not be answered", failure);
+        log.error("failed to serve HTTP request", failure);
         return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
     }
 }

@@ -2,9 +2,8 @@
  * The etcd API on the wire. One port speaks gRPC and plain HTTP (spec wire.md §9):
  *
  * <pre>
- *   Netty  → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ──────────────────┬─→ call.CallPipeline ─→ services → MemberApi
- *                       │                                         │
- *                       └─ HTTP → http.HttpEndpoints ─ /v3/ → gateway.Gateway
+ *   Netty → RequestRouter ─┬─ gRPC → rpc.GrpcHandler ─────────────────────────────┬─→ call.CallPipeline → services → MemberApi
+ *                          └─ HTTP → http.HttpEndpoints ─ /v3/ → gateway.Gateway ─┘
  * </pre>
  *
  * {@link io.actd.grpc.ApiServer} is the entry point.

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lines of the audit log about calls. */
+/** The records that the audit log writes for calls. */
 class AuditTest {
     private static final String SECRET = "hunter2";
 
@@ -113,8 +113,8 @@ class AuditTest {
     void only_chosen_requests_are_written() throws Exception {
         try (var server = start(Set.of(Kind.READ, Kind.WRITE), "/app/")) {
             put(server, "/other", "");
-            get(server, "/app", "/app"); // empty
-            get(server, "/", "/b"); // all of them
+            get(server, "/app", "/app"); // empty range
+            get(server, "/", "/b"); // covers the whole prefix
             put(server, "/app/a", "");
             var delete = DeleteRangeRequest.newBuilder().setKey(bytes("/app/a")).build();
             server.call("etcdserverpb.KV/DeleteRange", delete, DeleteRangeResponse.getDefaultInstance());
@@ -142,7 +142,7 @@ class AuditTest {
             assertTrue(
                     ops.toString().endsWith("{\"request_delete_range\":{\"key\":\"evidence\"}},\"…\"]"),
                     ops.toString());
-            // The SHA-256 of a key that is cut off tells which one it was.
+            // The SHA-256 identifies a truncated key.
             assertTrue(ops.get(0).toString().matches(".*k…[0-9a-f]{64}\"}}"), ops.toString());
         }
     }
@@ -161,7 +161,7 @@ class AuditTest {
         }
     }
 
-    /** Each field of each request, filled: what is secret never shows, and every request gives a line. */
+    /** Fills every field of every request: secrets never appear, and every request produces a record. */
     @Test
     void no_secret_is_ever_written() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class))) {
@@ -194,7 +194,7 @@ class AuditTest {
             var answers = ClientCalls.blockingServerStreamingCall(server.channel(), described, options, request);
             answers.next();
         } catch (RuntimeException refused) {
-            // that is a line, too
+            // a rejected call is recorded too
         }
     }
 
@@ -209,7 +209,7 @@ class AuditTest {
         return message.build();
     }
 
-    /** Of several fields that exclude each other, only the most telling is filled. */
+    /** Of a oneof, only the field that can carry a secret is filled. */
     private static boolean isLeftOut(FieldDescriptor field) {
         var union = field.getContainingOneof();
         if (union == null) return false;

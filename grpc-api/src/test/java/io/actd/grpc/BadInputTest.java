@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Requests no gRPC library would send, over a bare HTTP/2 client. All of them go over one connection, and after each
- * a good call: nothing a request holds may end the connection.
+ * Requests that no gRPC library would send, over a plain HTTP/2 client. All use one connection, and a valid call
+ * follows each: no request may close the connection.
  */
 class BadInputTest {
     private static final ByteString GOOD = TestServer.frame(
@@ -37,7 +37,7 @@ class BadInputTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        // With TLS, for Java's client does not speak HTTP/2 at once without.
+        // Uses TLS, because the JDK's client does not support HTTP/2 with prior knowledge.
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")))) {
             var context = certificates.server(false);
             server = TestServer.start(
@@ -70,7 +70,7 @@ class BadInputTest {
                 .header("content-type", "application/grpc");
     }
 
-    /** Answers to the given request and to a good one sent after it. */
+    /** Returns the responses to the given request and to a valid one sent after it. */
     private static List<HttpResponse<byte[]>> exchange(HttpRequest.Builder bad) throws Exception {
         return List.of(answer(bad), answer(put(GOOD)));
     }
@@ -82,7 +82,7 @@ class BadInputTest {
         return answer;
     }
 
-    /** The status of the bad request, as {@code CODE text}, having seen that the good one went well. */
+    /** Returns the status of the bad request as {@code CODE text}, after checking that the valid one succeeded. */
     private static String status(HttpRequest.Builder bad) throws Exception {
         var both = exchange(bad);
         assertEquals(200, both.get(1).statusCode());

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Membership and leadership calls against a cluster of one: answers, and every refusal such a cluster can give. */
+/**
+ * Membership and leadership calls against a single-member cluster: the responses, and every error that such a cluster
+ * can return.
+ */
 class ClusterCallsTest {
     private static final long UNKNOWN = 0xbadL;
     private static final String NOT_FOUND = "NOT_FOUND etcdserver: member not found";

@@ -25,7 +25,7 @@ class CompactedRangeStreamTest {
     private static final int PAIRS = 500;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);
 
-    /** Takes as many answers as it is allowed to. */
+    /** Reads only as many responses as the test requests. */
     private static final class Reader extends ClientCall.Listener<RangeStreamResponse> {
         final CompletableFuture<Void> first = new CompletableFuture<>();
         final CompletableFuture<Status> ended = new CompletableFuture<>();

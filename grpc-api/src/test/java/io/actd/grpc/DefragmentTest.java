@@ -77,8 +77,8 @@ class DefragmentTest {
     void muchSpaceOfRemovedRows_comesBackByItself() throws Exception {
         putAndCompact(300);
         var state = server.member().state();
-        TestServer.await("the rows are removed", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
-        // Asks the files, because the size in a status may be from before the Puts.
+        TestServer.await("the records are deleted", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
+        // Checks the files, because the size in a Status response may predate the Puts.
         TestServer.await("the files shrink", () -> bytesBelow(storeDir) < 50L * VALUE_BYTES);
     }
 
@@ -100,7 +100,7 @@ class DefragmentTest {
                         DefragmentResponse.getDefaultInstance())));
         while (!defragmented.isDone()) put(bytes("small"));
         assertEquals(DefragmentResponse.getDefaultInstance(), defragmented.get(1, TimeUnit.SECONDS));
-        assertTrue(status().getDbSize() < 50L * VALUE_BYTES, "it is small at once, so that an alarm may be ended");
+        assertTrue(status().getDbSize() < 50L * VALUE_BYTES, "the size shrinks immediately, so that an alarm can be deactivated");
     }
 
     private String downgrade(DowngradeAction action, String version) {

@@ -22,9 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A real member that a test can make say that it has no leader, that it is another member of its cluster, or that it is behind.
- */
+/** Wraps a real member, so that a test can make it appear leaderless, lagging, or as another member of its cluster. */
 final class FaultInjectingMember implements MemberApi {
     private final MemberApi member;
     private volatile boolean leaderless;
@@ -41,12 +39,15 @@ final class FaultInjectingMember implements MemberApi {
         memberId = other;
     }
 
-    /** This command seems to be applied elsewhere already; here it is before the next linearizable read. */
+    /**
+     * Simulates lag: the command appears to be applied elsewhere, and is applied here just before the next linearizable
+     * read.
+     */
     void misses(Command command) {
         missing.set(command);
     }
 
-    /** The leader seems to change during the next linearizable read. */
+    /** Makes the next linearizable read fail with a leader change. */
     void changeLeader() {
         leaderChanges.set(true);
     }

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client whose certificate would make it a user over gRPC. */
+/** A gateway client whose certificate would authenticate it over gRPC. */
 class GatewayCertificatesTest {
     @Test
     void overJson_itIsToldThatItIsNone(@TempDir Path dir) throws Exception { // spec wire.md §8.6, A-33

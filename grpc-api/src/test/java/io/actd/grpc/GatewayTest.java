@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** JSON over HTTP, beyond what was recorded: TLS with HTTP/2, long answers, clients that leave. */
+/** The JSON gateway beyond the recorded scenarios: HTTP/2 over TLS, large responses, and clients that disconnect. */
 class GatewayTest {
     private static TestServer server;
     private static HttpClient client;
@@ -119,7 +119,7 @@ class GatewayTest {
         for (int i = 0; i < 25; i++) put("long" + (char) ('a' + i), value);
         var range = "\"key\":\"" + base64("long") + "\",\"range_end\":\"" + base64("long~") + "\"";
         var text = post("/v3/kv/range", "{" + range + "}");
-        assertFalse(text.body().contains(" "), "like a short answer, it has no spaces");
+        assertFalse(text.body().contains(" "), "like a small response, it has no spaces");
         var all = json(text);
         assertEquals(25, all.get("kvs").size());
         assertEquals("25", all.get("count").asText());
@@ -164,10 +164,10 @@ class GatewayTest {
             other.sendAsync(
                     post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(name + "2}")),
                     HttpResponse.BodyHandlers.ofString());
-            TestServer.await("in line", () -> count("lock/") == 2);
+            TestServer.await("the caller is queued", () -> count("lock/") == 2);
             other.shutdownNow();
         }
-        TestServer.await("the key goes", () -> count("lock/") == 1);
+        TestServer.await("the key is deleted", () -> count("lock/") == 1);
     }
 
     @Test
@@ -178,7 +178,7 @@ class GatewayTest {
         var waiter = client.sendAsync(
                 post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(name + ",\"lease\":77}")),
                 HttpResponse.BodyHandlers.ofString());
-        TestServer.await("in line", () -> count("revoked/") == 2);
+        TestServer.await("the caller is queued", () -> count("revoked/") == 2);
         post("/v3/lease/revoke", "{\"ID\":77}");
         var body = waiter.get(20, TimeUnit.SECONDS).body();
         assertTrue(body.contains("mutex: session is expired"), body);
@@ -190,9 +190,9 @@ class GatewayTest {
         post("/v3/lock/lock", lock);
         var second = client.sendAsync(
                 post("/v3/lock/lock", HttpRequest.BodyPublishers.ofString(lock)), HttpResponse.BodyHandlers.ofString());
-        TestServer.await("in line", () -> count("cancelled/") == 2);
+        TestServer.await("the caller is queued", () -> count("cancelled/") == 2);
         second.cancel(true);
-        TestServer.await("the key goes", () -> count("cancelled/") == 1);
+        TestServer.await("the key is deleted", () -> count("cancelled/") == 1);
     }
 
     @Test
@@ -208,10 +208,10 @@ class GatewayTest {
                 client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).get(30, TimeUnit.SECONDS);
         assertEquals(504, late.statusCode());
         assertEquals("{\"code\":4,\"message\":\"context deadline exceeded\"}", late.body());
-        TestServer.await("the key goes", () -> count("late/") == 1);
+        TestServer.await("the key is deleted", () -> count("late/") == 1);
     }
 
-    /** As etcd 3.7.1 answers. */
+    /** The statuses are those of etcd 3.7.1. */
     @ParameterizedTest
     @CsvSource({"0S,200", "'',200", "1000000000S,200", "123456789m,200", "-1S,504", "5s,400", "S,400", "1.5S,400"})
     void timeoutsThatGrpcWouldRefuse(String timeout, int status) throws Exception {

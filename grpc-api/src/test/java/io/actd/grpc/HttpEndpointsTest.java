@@ -87,7 +87,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void redirect_escapesTheQueryInItsPage() throws Exception { // as etcd 3.7.1 answers
+    void redirect_escapesTheQueryInItsPage() throws Exception { // matches etcd 3.7.1
         var response = get("/v3//kv?a=1&b='c'");
         assertEquals(
                 "/v3/kv?a=1&b='c'", response.headers().firstValue("Location").orElseThrow());

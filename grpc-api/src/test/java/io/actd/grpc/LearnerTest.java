@@ -36,9 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Spec M-14: what a learner serves, and that it refuses all else. */
+/** Spec M-14: what a learner serves, and that it rejects everything else. */
 class LearnerTest {
-    /** Snapshot belongs to them, and is not there yet. */
+    /** The methods that a learner serves even for an empty request. */
     private static final List<String> SERVED =
             List.of("etcdserverpb.Maintenance.Status", "etcdserverpb.Maintenance.Snapshot");
 
@@ -83,7 +83,7 @@ class LearnerTest {
     @MethodSource("everythingElse")
     void everyOtherCall_isRefused(MethodDescriptor method) {
         var name = method.getService().getFullName() + "/" + method.getName();
-        var none = Empty.getDefaultInstance(); // of each request the fields are left out
+        var none = Empty.getDefaultInstance(); // an empty message parses as any request
         var called = TestServer.method(MethodType.SERVER_STREAMING, name, none, none);
         var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
         assertEquals(

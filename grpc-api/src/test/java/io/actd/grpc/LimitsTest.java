@@ -105,7 +105,7 @@ class LimitsTest {
         return frame.toByteArray();
     }
 
-    /** Sends a frame many times, at once: the server may end the connection after any of them. */
+    /** Sends many copies of a frame in one write, because the server may close the connection after any of them. */
     private static void flood(Socket socket, int frames, int type, byte[] payload) throws IOException {
         var all = new ByteArrayOutputStream();
         for (int i = 0; i < frames; i++) all.writeBytes(frame(type, 0, 0, payload));
@@ -134,7 +134,7 @@ class LimitsTest {
             }
             assertEquals(Map.of(Limit.CONNECTIONS, 1), met);
             second.close();
-            await("a place", () -> {
+            await("a connection is accepted again", () -> {
                 try (var next = connect(server)) {
                     return next.getInputStream().read() >= 0;
                 } catch (IOException e) {
@@ -190,7 +190,7 @@ class LimitsTest {
             // None of these requests is complete, so all stay open.
             for (int i = 0; i < 10; i++) send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.KV/Put"));
             for (int refused = 0; refused < 6; refused++) assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
-            await("a count of each", () -> met.getOrDefault(Limit.CALLS, 0) >= 6);
+            await("each rejection is counted", () -> met.getOrDefault(Limit.CALLS, 0) >= 6);
             assertEquals(
                     2,
                     new TestCalls(server).put("other", "connection").getHeader().getRevision());
@@ -204,7 +204,7 @@ class LimitsTest {
                 var socket = connect(server)) {
             flood(socket, 20, PING, new byte[8]);
             assertTrue(ends(socket));
-            await("a count", () -> met.containsKey(Limit.FRAMES));
+            await("it is counted", () -> met.containsKey(Limit.FRAMES));
         }
     }
 
@@ -214,7 +214,7 @@ class LimitsTest {
                 var socket = connect(server)) {
             flood(socket, 1000, SETTINGS, new byte[0]);
             assertTrue(ends(socket));
-            await("a count", () -> met.containsKey(Limit.FRAMES));
+            await("it is counted", () -> met.containsKey(Limit.FRAMES));
         }
     }
 
@@ -227,7 +227,7 @@ class LimitsTest {
             try (var socket = connect(server)) {
                 assertTrue(ends(socket));
             }
-            await("a count", () -> met.containsKey(Limit.IDLE));
+            await("it is counted", () -> met.containsKey(Limit.IDLE));
             assertTrue(answers.isQuiet());
             assertEquals(1, met.get(Limit.IDLE));
         }
@@ -239,9 +239,9 @@ class LimitsTest {
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
-            await("a count", () -> met.containsKey(Limit.BODY));
+            await("it is counted", () -> met.containsKey(Limit.BODY));
             await(
-                    "memory",
+                    "the memory is freed",
                     () -> server.member()
                                     .memory()
                                     .of(MemoryBudgets.Budget.REQUESTS)
@@ -256,7 +256,7 @@ class LimitsTest {
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
-            await("a count", () -> met.containsKey(Limit.BODY));
+            await("it is counted", () -> met.containsKey(Limit.BODY));
         }
     }
 
@@ -305,7 +305,7 @@ class LimitsTest {
                     put.getValue(), new TestCalls(server).get("k").getKvs(0).getValue());
             var memory = server.member().memory();
             await(
-                    "memory",
+                    "the memory is freed",
                     () -> memory.of(MemoryBudgets.Budget.REQUESTS).usedBytes()
                                     + memory.of(MemoryBudgets.Budget.CONNECTIONS)
                                             .usedBytes()
@@ -321,14 +321,14 @@ class LimitsTest {
             memory.acquire(memory.limitBytes() - 400_000);
             for (int i = 0; i < 100; i++)
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
-            await("a count", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
+            await("it is counted", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
             var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
             assertTrue(answers.next().getCreated());
         }
     }
 
-    /** Unread answers wait in memory, up to a limit, and other clients go on. */
+    /** Unread responses wait in memory up to a limit, and other clients are still served. */
     @Test
     void answers_that_are_not_read() throws Exception {
         try (var server = start(0, "")) {
@@ -353,16 +353,16 @@ class LimitsTest {
                 assertEquals("UNKNOWN etcdserver: too many requests", TestServer.refusal(() -> calls.range(get)));
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
-                // The command was carried out, and only its answer is lost.
+                // The command was applied, and only its response is lost.
                 assertEquals(
                         "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
                         TestServer.refusal(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
                 replies.release(rest);
             }
-            await("memory", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> replies.usedBytes() == 0);
             assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
-            await("memory", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> replies.usedBytes() == 0);
         }
     }
 
@@ -381,11 +381,11 @@ class LimitsTest {
                 assertTrue(met.containsKey(Limit.MEMORY));
                 assertEquals(length, calls.range(get).getKvs(0).getValue().size());
             }
-            await("memory", () -> memory.usedBytes() == 0);
+            await("the memory is freed", () -> memory.usedBytes() == 0);
         }
     }
 
-    /** Two values are one whole answer; thirty are a long range, which is sent in parts. */
+    /** Two values fit one strict response; thirty make a long range, which is sent in parts. */
     @ParameterizedTest
     @ValueSource(ints = {2, 30})
     void a_large_answer_that_stalls_is_counted_by_its_connection(int values) throws Exception {
@@ -399,11 +399,11 @@ class LimitsTest {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
                 ask(socket, 1, "/etcdserverpb.KV/Range", get);
-                await("a count", () -> memory.usedBytes() > 30_000);
+                await("it is counted", () -> memory.usedBytes() > 30_000);
                 var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
                 assertEquals(values == 2, replies.usedBytes() == 0, "only a long range has more to read");
             }
-            await("memory", () -> memory.usedBytes() == 0);
+            await("the memory is freed", () -> memory.usedBytes() == 0);
         }
     }
 
@@ -420,7 +420,7 @@ class LimitsTest {
             send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
             send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
             next(socket, HEADERS); // the trailers
-            await("memory", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> replies.usedBytes() == 0);
 
             ask(socket, 3, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
@@ -484,13 +484,13 @@ class LimitsTest {
         }
     }
 
-    /** A whole request, whose answer is never read. */
+    /** Sends a complete request without reading its response. */
     private static void ask(Socket socket, int stream, String path, MessageLite request) throws IOException {
         send(socket, HEADERS, 4, stream, headers(path));
         send(socket, DATA, 1, stream, TestServer.frame(request).toArray());
     }
 
-    /** HPACK with the names of its own table; nothing is remembered. */
+    /** An HPACK block that uses only the static table. */
     private static byte[] headers(String path) {
         var block = new ByteArrayOutputStream();
         block.write(0x83); // :method POST

@@ -108,7 +108,8 @@ class LongRangeCallTest {
                 left.add(ClientCalls.futureUnaryCall(call, request));
             }
             others.shutdownNow();
-            // Waits for every read below it. Called on this thread: the member's clock needs those of the common pool.
+            // A physical compaction waits for every read below its revision. Called on this thread, because the
+            // member's clock needs the common pool.
             long revision = calls.put("k", "v").getHeader().getRevision();
             calls.compact(revision, true);
             for (var call : left) assertTrue(call.isDone());

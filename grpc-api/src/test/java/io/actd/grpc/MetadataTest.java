@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metadata of calls and answers (spec requests.md). */
+/** The metadata of requests and responses (spec requests.md). */
 class MetadataTest {
     private static final Map<String, Integer> REQUESTS = new ConcurrentHashMap<>();
     private static TestServer server;
@@ -55,7 +55,7 @@ class MetadataTest {
         server.close();
     }
 
-    /** Everything a call brings back. */
+    /** Everything that a call returns. */
     private record Seen(List<PutResponse> messages, Set<String> headers, Set<String> trailers, Status status) {}
 
     private static Seen put(PutRequest request) throws Exception {
@@ -107,14 +107,14 @@ class MetadataTest {
         assertEquals(Set.of(), ours(seen.trailers()));
     }
 
-    /** HTTP's own left out. */
+    /** Removes the standard HTTP headers. */
     private static Set<String> ours(Set<String> all) {
         var rest = new HashSet<>(all);
         rest.removeAll(Set.of("content-type", "content-length", "date", "server"));
         return rest;
     }
 
-    /** pekko-http alone ends the connection beyond 8 192 characters or 64 fields; etcd answers. */
+    /** A stock pekko-http server closes the connection beyond 8 192 characters or 64 fields; etcd serves the call. */
     @Test
     void muchMetadata_isTaken_andAWatchOnTheSameConnectionLivesOn() throws Exception {
         var answers = new ReceivedResponses<WatchRequest, WatchResponse>();

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each read is reported once, before it is answered (spec operations.md §8.1, §8.2). */
+/** Each read is reported once, before its response is sent (spec operations.md §8.1, §8.2). */
 class ReadLatencyMetricsTest {
     private final List<String> reported = new CopyOnWriteArrayList<>();
     private final ApiMetrics metrics = new ApiMetrics() {

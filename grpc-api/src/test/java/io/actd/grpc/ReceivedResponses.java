@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The answers of a stream so far, and how it ended. */
+/** Collects the responses of a stream and its final status. */
 public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, R> {
     private final LinkedBlockingQueue<R> answers = new LinkedBlockingQueue<>();
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
@@ -37,7 +37,7 @@ public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, 
 
     public R next() throws InterruptedException {
         var answer = answers.poll(20, TimeUnit.SECONDS);
-        assertNotNull(answer, () -> "no answer; ended: " + ended.getNow(null));
+        assertNotNull(answer, () -> "no response; final status: " + ended.getNow(null));
         return answer;
     }
 

@@ -7,7 +7,7 @@ import io.grpc.stub.ClientResponseObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A client that reads the first answer of its watch and then nothing until it is told to. */
+/** A client that reads the first response of its watch, and then nothing until it is resumed. */
 final class SlowReader implements ClientResponseObserver<WatchRequest, WatchResponse> {
     private final CompletableFuture<ClientCallStreamObserver<WatchRequest>> call = new CompletableFuture<>();
     private final AtomicLong lastRevision = new AtomicLong();

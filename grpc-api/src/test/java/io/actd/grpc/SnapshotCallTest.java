@@ -51,7 +51,7 @@ class SnapshotCallTest {
                 server.channel(), SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance());
     }
 
-    /** The file without its checksum, which is looked at. */
+    /** Verifies the trailing checksum, and returns the file without it. */
     private Path save(Iterator<SnapshotResponse> parts) throws Exception {
         var file = Files.createTempFile(directory, "snapshot", ".db");
         var sha256 = MessageDigest.getInstance("SHA-256");
@@ -98,7 +98,7 @@ class SnapshotCallTest {
                         .setValue(value)
                         .build());
                 if (round % 7 == 0) {
-                    // As many rows as revisions, the last one just answered.
+                    // One record per revision, including the Put that was just acknowledged.
                     assertEquals(round + 1, rows(save(snapshot(server)), "key").size());
                 }
             }
@@ -156,12 +156,12 @@ class SnapshotCallTest {
             }
             assertTrue(replies.usedBytes() > 0);
             open.forEach(io.grpc.ManagedChannel::shutdownNow);
-            TestServer.await("all is given back", () -> replies.usedBytes() == 0);
+            TestServer.await("all memory is freed", () -> replies.usedBytes() == 0);
         }
     }
 
     @Test
-    void onlyRoot_mayTakeOne() throws Exception { // spec A-…: role root
+    void onlyRoot_mayTakeOne() throws Exception { // requires the root role
         try (var server = TestServer.start(directory.resolve("member"))) {
             server.call(
                     "etcdserverpb.Auth/UserAdd",

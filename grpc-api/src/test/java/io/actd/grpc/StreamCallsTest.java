@@ -131,7 +131,7 @@ class StreamCallsTest {
                 watch(server.channel(), answers).onNext(create("many"));
                 open.add(answers);
             }
-            // Some are cancelled before they are answered, some after.
+            // Some are cancelled before their first response, some after.
             if (round % 2 == 0)
                 for (var answers : open) assertTrue(answers.next().getCreated());
             open.forEach(ReceivedResponses::cancel);

@@ -15,7 +15,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.TxnRequest;
 import io.actd.protocol.api.TxnResponse;
 
-/** The calls tests make most. */
+/** Shorthands for the most common calls. */
 public record TestCalls(TestServer server) {
     public PutResponse put(String key, String value) {
         return put(PutRequest.newBuilder()

@@ -49,9 +49,9 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** A real member of a cluster of one behind a real port, and a gRPC client that is not ours. */
+/** A real single-member cluster behind a real port, with a grpc-java client. */
 public final class TestServer implements AutoCloseable {
-    /** As in a process. */
+    /** The settings of a production process. */
     private static final String PEKKO =
             "pekko { io.tcp.register-timeout = 1 minute, stream.materializer.io.tcp.coalesce-writes = 0 }";
 
@@ -82,7 +82,9 @@ public final class TestServer implements AutoCloseable {
         return start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> api);
     }
 
-    /** @param view gives the API layer the member, perhaps in another form */
+    /**
+     * @param view wraps the member before the API layer receives it
+     */
     public static TestServer start(
             Path dir, ApiConfig config, ApiMetrics metrics, long quotaBytes, UnaryOperator<MemberApi> view)
             throws Exception {
@@ -91,7 +93,7 @@ public final class TestServer implements AutoCloseable {
 
     /**
      * @param tls null for plaintext
-     * @param settings of the actor system, more than its defaults
+     * @param settings overrides for the actor system's configuration
      */
     public static TestServer start(
             Path dir,
@@ -194,7 +196,7 @@ public final class TestServer implements AutoCloseable {
         return server.stop(grace);
     }
 
-    /** Tells the server whether all client ports of the member accept connections. */
+    /** Sets whether all client ports of the member accept connections. */
     public void setServing(boolean now) {
         serving.set(now);
     }
@@ -207,7 +209,7 @@ public final class TestServer implements AutoCloseable {
         return channel;
     }
 
-    /** One more connection. */
+    /** Opens another connection. */
     public ManagedChannel newChannel() {
         return NettyChannelBuilder.forAddress("127.0.0.1", port())
                 .usePlaintext()
@@ -232,14 +234,14 @@ public final class TestServer implements AutoCloseable {
                 intercepted, unary(method, request, responseType), CallOptions.DEFAULT, request);
     }
 
-    /** The status a call is refused with, as {@code CODE text}. */
+    /** Returns the status that the call fails with, as {@code CODE text}. */
     public static String refusal(Runnable call) {
         try {
             call.run();
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode() + " " + e.getStatus().getDescription();
         }
-        return fail("the call went well");
+        return fail("the call succeeded unexpectedly");
     }
 
     public static <Q extends Message, R extends Message> MethodDescriptor<Q, R> unary(
@@ -266,7 +268,7 @@ public final class TestServer implements AutoCloseable {
     public static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) fail("waited in vain: " + what);
+            if (System.nanoTime() - deadline > 0) fail("timed out waiting until: " + what);
             TimeUnit.MILLISECONDS.sleep(5);
         }
     }

@@ -44,7 +44,7 @@ class TokenOfOtherMemberTest {
             ask(server, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", "");
             ask(server, "/v3/auth/enable", "{}", "");
 
-            // A login is not refused because the leader changes.
+            // A login does not fail because the leader changes.
             member.changeLeader();
             ask(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
 
@@ -60,7 +60,7 @@ class TokenOfOtherMemberTest {
         }
     }
 
-    /** The first line of the answer. */
+    /** Returns the first line of the response. */
     private String ask(TestServer server, String path, String body, String token) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .header("Authorization", token)

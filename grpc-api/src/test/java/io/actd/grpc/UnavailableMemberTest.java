@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lost leaders, full disks, stopping servers; and what the metrics saw of it. */
+/** Calls during leader loss, quota exhaustion and shutdown, and the metrics they produce. */
 class UnavailableMemberTest {
     private static ApiConfig config(Duration electionTimeout) {
         var defaults = ApiConfig.defaults("3.6.0");
@@ -135,7 +135,7 @@ class UnavailableMemberTest {
                     "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", refusal(() -> calls.put("k", "")));
             assertEquals(
                     "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", refusal(() -> calls.grant(60, 0)));
-            assertEquals(logged, server.member().status().commitIndex()); // refusals need no space
+            assertEquals(logged, server.member().status().commitIndex()); // rejected writes do not reach the log
             assertEquals(0, calls.get("k").getCount());
         }
     }

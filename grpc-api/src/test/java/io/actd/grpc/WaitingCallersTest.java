@@ -54,7 +54,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callers of Lock and Campaign that wait, where recorded answers show nothing or etcd does badly. */
+/** Waiting Lock and Campaign calls, in cases that the recorded scenarios cannot show or that etcd handles poorly. */
 class WaitingCallersTest {
     private static final ByteString NAME = TestServer.bytes("l");
     private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1_000_000]);
@@ -127,7 +127,7 @@ class WaitingCallersTest {
             lease(i);
             calls.add(lock(i, CallOptions.DEFAULT));
             long expected = i;
-            TestServer.await("in line", () -> keys() == expected);
+            TestServer.await("the caller is queued", () -> keys() == expected);
         }
         for (int i = 0; i < calls.size(); i++) {
             var key = calls.get(i).next().getKey();
@@ -145,7 +145,7 @@ class WaitingCallersTest {
         lock(1, CallOptions.DEFAULT).next();
         var late = lock(2, CallOptions.DEFAULT.withDeadlineAfter(500, TimeUnit.MILLISECONDS));
         assertTrue(late.status().startsWith("DEADLINE_EXCEEDED"));
-        TestServer.await("the key goes", () -> keys() == 1);
+        TestServer.await("the key is deleted", () -> keys() == 1);
     }
 
     @Test
@@ -154,7 +154,7 @@ class WaitingCallersTest {
         lease(2);
         lock(1, CallOptions.DEFAULT).next();
         var second = lock(2, CallOptions.DEFAULT);
-        TestServer.await("in line", () -> keys() == 2);
+        TestServer.await("the caller is queued", () -> keys() == 2);
         server.stopServing(Duration.ofMinutes(1));
         assertTrue(second.status().endsWith("etcdserver: server stopped"));
     }
@@ -166,9 +166,9 @@ class WaitingCallersTest {
         lease(2, token);
         lock(1, CallOptions.DEFAULT, token).next();
         var second = lock(2, CallOptions.DEFAULT, token);
-        TestServer.await("in line", () -> keys() == 2);
+        TestServer.await("the caller is queued", () -> keys() == 2);
         second.cancel();
-        TestServer.await("the key goes", () -> keys() == 1);
+        TestServer.await("the key is deleted", () -> keys() == 1);
     }
 
     private String root() {
@@ -206,7 +206,7 @@ class WaitingCallersTest {
         lease(2);
         campaign(1).next();
         var second = campaign(2);
-        TestServer.await("in line", () -> keys() == 2);
+        TestServer.await("the caller is queued", () -> keys() == 2);
         unlock(TestServer.bytes("l/2"));
         assertEquals("UNKNOWN mutex: session is expired", second.status());
     }
@@ -277,7 +277,7 @@ class WaitingCallersTest {
         for (int lease = 1; lease <= 3; lease++) {
             lease(lease);
             calls.add(lock(lease, CallOptions.DEFAULT));
-            TestServer.await("in line", () -> keys() == calls.size());
+            TestServer.await("the caller is queued", () -> keys() == calls.size());
         }
         var revoke = LeaseRevokeRequest.newBuilder().setID(2).build();
         server.call("etcdserverpb.Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
@@ -301,7 +301,7 @@ class WaitingCallersTest {
                 TestServer.await("it waits", () -> openCalls.usedBytes() > before);
             }
             assertEquals(TOO_MANY, campaign(channel, 8, MEGABYTE).status());
-            TestServer.await("its key goes", () -> keys() == 1 + openCalls.usedBytes() / MEGABYTE.size());
+            TestServer.await("its key is deleted", () -> keys() == 1 + openCalls.usedBytes() / MEGABYTE.size());
         }
         assertEquals(TOO_MANY, campaign(server.channel(), 9, MEGABYTE).status());
         channels.forEach(channel -> channel.shutdownNow());

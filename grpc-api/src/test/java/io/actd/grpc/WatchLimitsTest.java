@@ -78,7 +78,7 @@ class WatchLimitsTest {
         return () -> share.release(taken);
     }
 
-    /** Creates watches until one is refused, and returns the refusal. */
+    /** Creates watches until one is rejected, and returns that response. */
     private static WatchResponse fill(
             StreamObserver<WatchRequest> requests, ReceivedResponses<WatchRequest, WatchResponse> responses)
             throws InterruptedException {
@@ -87,7 +87,7 @@ class WatchLimitsTest {
             var response = responses.next();
             if (response.getCanceled()) return response;
         }
-        throw new AssertionError("no watch was refused");
+        throw new AssertionError("no watch was rejected");
     }
 
     @Test

@@ -7,12 +7,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which calls the audit log records, and where its lines go.
+ * Selects the calls that the audit log records, and the sink that receives the records.
  *
- * @param prefixes only requests with a key that begins with one of these, and requests without keys; empty: all
+ * @param prefixes restricts the log to requests with a key under one of these prefixes, and to requests without keys;
+ *     empty for all requests
  */
 public record AuditConfig(AuditSink sink, Set<Kind> kinds, List<ByteString> prefixes) {
-    /** Kinds of calls, as the flag names them in lower case. */
+    /** Categories of calls. The flag uses these names in lower case. */
     public enum Kind {
         READ,
         WRITE,
@@ -22,7 +23,7 @@ public record AuditConfig(AuditSink sink, Set<Kind> kinds, List<ByteString> pref
         AUTH,
         ADMIN;
 
-        /** Null for health checks, which are never recorded. */
+        /** Returns null for health checks, which are never recorded. */
         static @Nullable Kind of(MethodDescriptor method) {
             return switch (method.getService().getName()) {
                 case "KV" -> method.getName().startsWith("Range") ? READ : WRITE;
@@ -36,6 +37,7 @@ public record AuditConfig(AuditSink sink, Set<Kind> kinds, List<ByteString> pref
         }
     }
 
+    /** Makes immutable copies of the collections. */
     public AuditConfig {
         kinds = Set.copyOf(kinds);
         prefixes = List.copyOf(prefixes);

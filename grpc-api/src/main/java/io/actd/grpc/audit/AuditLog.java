@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one line of JSON for each request when it is answered. */
+/** Writes one line of JSON for each request when it completes. */
 public final class AuditLog implements Auditor {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
-    /** The parts that all lines of a method share; {@code kind} is null if the method is never recorded. */
+    /** What all records of one method share; {@code kind} is null if the method is never recorded. */
     private record Form(
             AuditConfig.@Nullable Kind kind,
             String name,
@@ -46,6 +46,9 @@ public final class AuditLog implements Auditor {
     private final AccessControl access;
     private final Map<MethodDescriptor, Form> forms = new ConcurrentHashMap<>();
 
+    /**
+     * @param access resolves the user name of a caller
+     */
     public AuditLog(AuditConfig config, AccessControl access) {
         this.config = config;
         this.keys = new KeyFilter(config.prefixes());
@@ -65,7 +68,7 @@ public final class AuditLog implements Auditor {
             forms.put(method, form);
         }
         if (form.kind == null || !config.kinds().contains(form.kind)) return null;
-        // The caller's name is looked up now: its token may have expired when the answer is there.
+        // Resolve the user now, because the token may expire before the call completes.
         return new Pending(form, request, caller, access.name(caller), System.nanoTime());
     }
 

@@ -10,9 +10,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** One line of the audit log while it is written. */
+/** Builds one line of the audit log. */
 final class AuditRecord implements Closeable {
-    /** Beyond this length a line records only changes: a request may have thousands of keys of a megabyte each. */
+    /**
+     * Beyond this size a record lists only mutations, because a request may have thousands of keys of a megabyte each.
+     */
     private static final int MAX_BYTES = 16 << 10;
 
     private static final int MAX_TEXT_BYTES = 1 << 10;
@@ -49,7 +51,7 @@ final class AuditRecord implements Closeable {
         int end = Math.min(text.size(), MAX_TEXT_BYTES);
         boolean truncated = end < text.size();
         if (text.isValidUtf8()) {
-            while (truncated && (text.byteAt(end) & 0xc0) == 0x80) end--; // within a character
+            while (truncated && (text.byteAt(end) & 0xc0) == 0x80) end--; // do not split a UTF-8 sequence
             var shown = truncated ? text.substring(0, end).concat(ByteString.copyFromUtf8("…" + sha256(text))) : text;
             json.writeUTF8String(shown.toByteArray(), 0, shown.size());
         } else {

@@ -2,11 +2,15 @@ package io.actd.grpc.audit;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Takes the lines of the audit log and never lets a caller wait. Thread-safe. */
+/** Receives the lines of the audit log without blocking the caller. Thread-safe. */
 public interface AuditSink {
-    /** @param line JSON and a newline; the caller may overwrite it afterwards */
+    /**
+     * Queues the first {@code length} bytes of {@code line} for writing.
+     *
+     * @param line JSON followed by a newline; the caller may overwrite it afterwards
+     */
     void write(byte[] line, int length);
 
-    /** Incomplete while requests must wait because there is no room for their lines. */
+    /** Returns a future that is incomplete while the sink is full and new requests must wait. */
     CompletableFuture<?> room();
 }

@@ -14,12 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which fields of a message type the audit log records, and how. It never records a field that is not named here: no values, no
- * passwords, no tokens, and no field that a later version of etcd may add.
+ * Serializes the audited fields of one message type. Only fields on an allowlist are recorded, which excludes values,
+ * passwords, tokens, and any field that a later version of etcd may add.
  */
 final class AuditedFields {
     private static final Set<String> SHOWN = Set.of(
-            // which keys
+            // keys and revisions
             "key",
             "range_end",
             "lease",
@@ -35,7 +35,7 @@ final class AuditedFields {
             "request_txn",
             "create_request",
             "leader",
-            // which lease, user, role, member or alarm
+            // leases, users, roles, members and alarms
             "ID",
             "TTL",
             "keys",
@@ -65,7 +65,7 @@ final class AuditedFields {
         return of(type, new HashMap<>());
     }
 
-    /** A transaction may hold transactions. */
+    /** {@code known} stops the recursion, because a transaction may contain transactions. */
     private static AuditedFields of(Descriptor type, Map<Descriptor, AuditedFields> known) {
         var before = known.get(type);
         if (before != null) return before;
@@ -79,7 +79,7 @@ final class AuditedFields {
         return shape;
     }
 
-    /** Adds the message as JSON without default values, and tells {@code keys} which keys it names. */
+    /** Writes the message as JSON without default values, and reports its keys to {@code keys}. */
     void write(Message message, AuditRecord line, KeyFilter.Scan keys) throws IOException {
         line.json.writeStartObject();
         for (var field : fields) {
@@ -99,7 +99,7 @@ final class AuditedFields {
         return !message.getField(field).equals(field.getDefaultValue());
     }
 
-    /** Of a list that makes the line long, only the changes are shown; the filter looks at everything. */
+    /** Once the record is over its size limit, only mutations are written. The key filter still sees every element. */
     private static void list(List<?> elements, Field field, AuditRecord line, KeyFilter.Scan keys) throws IOException {
         line.json.writeStartArray();
         boolean whole = true;
@@ -133,7 +133,7 @@ final class AuditedFields {
         }
     }
 
-    /** Tells the filter the keys in a request. A lock or an election has its keys below its name. */
+    /** Reports the keys of a request to the filter. The keys of a lock or an election have its name as their prefix. */
     private void look(Message message, KeyFilter.Scan keys) {
         var key = ByteString.EMPTY;
         var rangeEnd = ByteString.EMPTY;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.actd.persistence.mvcc.KeyRange;
 import java.util.List;
 
-/** Selects the requests that concern certain keys. */
+/** Selects the requests that touch keys under the configured prefixes. */
 final class KeyFilter {
     private static final Scan ALL = new Scan(List.of());
 
@@ -18,7 +18,7 @@ final class KeyFilter {
         return prefixes.isEmpty() ? ALL : new Scan(prefixes);
     }
 
-    /** Sees the keys of one request. */
+    /** Collects the keys of one request and decides whether it is recorded. */
     static final class Scan {
         private final List<ByteString> prefixes;
         private boolean any;

@@ -1,4 +1,7 @@
-/** The audit log's lines: what clients asked for, without values, passwords and tokens. The file belongs to the node. */
+/**
+ * Builds the records of the audit log: what clients requested, without values, passwords and tokens. The node module
+ * owns the file.
+ */
 @NullMarked
 package io.actd.grpc.audit;
 

@@ -16,21 +16,24 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the user behind a call, and checks the request against the rights of that user. Costs nothing while auth is off. */
+/** Authenticates the caller and authorizes its request. Adds no cost while auth is disabled. */
 public final class AccessControl {
-    /** A check of rights; null means that the request is allowed. */
+    /** An authorization check. Returns the error, or null if the request is allowed. */
     @FunctionalInterface
     public interface Check extends Function<AuthChecks, @Nullable EtcdError> {}
 
     private final ReadApi member;
     private final AuthConfig config;
 
+    /**
+     * @param member provides the applied users, roles and simple tokens
+     */
     public AccessControl(ReadApi member, AuthConfig config) {
         this.member = member;
         this.config = config;
     }
 
-    /** The identity of the caller; null if its token is not valid here and now (spec A-19). */
+    /** Returns the identity of the caller, or null if this member does not currently accept its token (spec A-19). */
     public @Nullable AuthInfo who(Caller caller) {
         var auth = member.state().auth();
         if (!auth.enabled()) return AuthInfo.ANONYMOUS;
@@ -53,8 +56,8 @@ public final class AccessControl {
     }
 
     /**
-     * The authenticated user, else the common name in the client's certificate; null without either, or if the token is not
-     * valid.
+     * Returns the authenticated user, or else the common name of the client certificate; null if there is neither, or
+     * if the token is invalid.
      */
     public @Nullable String name(Caller caller) {
         var who = who(caller);
@@ -63,7 +66,7 @@ public final class AccessControl {
         return who == null || tls == null ? null : CommonName.of(tls);
     }
 
-    /** Why the caller may not make the request now; null if it may. */
+    /** Runs the check for the caller. Returns the error, or null if the request is allowed. */
     public @Nullable EtcdError refusal(Caller caller, Check check) {
         if (!member.state().auth().enabled()) return null;
         var who = who(caller);
@@ -72,7 +75,7 @@ public final class AccessControl {
                 : check.apply(member.state().checks(who));
     }
 
-    /** Why the caller lacks the permission; null if it has it. */
+    /** Returns the error if the caller lacks the permission, otherwise null. */
     public @Nullable EtcdError admit(Caller caller, Permission permission) {
         return switch (permission) {
             case ROOT -> refusal(caller, AuthChecks::requireRoot);
@@ -81,7 +84,11 @@ public final class AccessControl {
         };
     }
 
-    /** True if the caller may not make the request; the call has then been answered with the refusal. */
+    /**
+     * Fails the call if the check denies it.
+     *
+     * @return true if the call was rejected
+     */
     public boolean refuses(UnaryCall call, Check check) {
         var refusal = refusal(call.caller(), check);
         if (refusal != null) call.refuse(refusal);
@@ -89,7 +96,8 @@ public final class AccessControl {
     }
 
     /**
-     * Reads if the caller has the right to. If users or rights changed during the read, it checks and reads again (spec A-24).
+     * Runs the read if the check allows it. If users or permissions changed during the read, checks and reads again
+     * (spec A-24).
      */
     public Outcome read(Caller caller, Check check, Supplier<Outcome> read) {
         while (true) {
@@ -101,7 +109,10 @@ public final class AccessControl {
         }
     }
 
-    /** Passes on the identity of the caller, or answers that its token is not valid. */
+    /**
+     * Passes the identity of the caller to {@code then}, or completes {@code reply} with an error if the token is
+     * invalid.
+     */
     public void identify(Caller caller, ResponseCallback reply, Consumer<AuthInfo> then) {
         var who = who(caller);
         if (who != null) {
@@ -116,7 +127,10 @@ public final class AccessControl {
         onceKnown(caller, known, refusal -> reply.complete(Outcome.failure(refusal)));
     }
 
-    /** Goes on as soon as this member knows the caller's token: another member may have issued it a moment ago. */
+    /**
+     * Runs {@code then} once this member can validate the caller's token. Another member may have issued it a moment
+     * ago; in that case a linearizable read comes first, and {@code refused} receives its error.
+     */
     public void onceKnown(Caller caller, Runnable then, Consumer<EtcdError> refused) {
         if (!isFromElsewhere(caller)) {
             then.run();
@@ -135,7 +149,7 @@ public final class AccessControl {
         });
     }
 
-    /** Whether the token may come from a member that has applied more than this one. */
+    /** Whether the token may have been issued by a member that has applied more entries than this one. */
     public boolean isFromElsewhere(Caller caller) {
         var token = caller.token();
         var auth = member.state().auth();
@@ -150,7 +164,7 @@ public final class AccessControl {
         };
     }
 
-    /** A simple token ends with the log index of its login. */
+    /** A simple token ends with the log index of its Authenticate entry. */
     private boolean isFromLaterLogin(String token) {
         try {
             long index = Long.parseUnsignedLong(token, token.lastIndexOf('.') + 1, token.length(), 10);

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * How clients authenticate.
  *
- * @param tokens the tokens that clients get at login
+ * @param tokens issues and validates auth tokens
  * @param certificates without a token, the common name of the client's certificate is the user (spec A-20)
  * @param bcryptCost work factor of password hashes, 4 to 31 (spec A-6)
  */

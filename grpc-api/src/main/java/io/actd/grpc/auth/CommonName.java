@@ -7,14 +7,17 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** The common name of a certificate: with {@code --client-cert-auth} that of a user (spec A-20). */
+/** Extracts the common name of a certificate. With {@code --client-cert-auth} it is the user name (spec A-20). */
 public final class CommonName {
     private static final String OF_SESSION = CommonName.class.getName();
     private static final Object NONE = new Object();
 
     private CommonName() {}
 
-    /** The common name in the certificate that the client of a connection has shown; null if it has shown none. */
+    /**
+     * Returns the common name of the client certificate, or null if the client presented none. The result is cached in
+     * the session.
+     */
     public static @Nullable String of(SSLSession session) {
         var known = session.getValue(OF_SESSION);
         if (known != null) return known instanceof String name ? name : null;
@@ -29,7 +32,7 @@ public final class CommonName {
         }
     }
 
-    /** The last common name if there are several, as in Go; empty if there is none. */
+    /** Returns the last common name if there are several, as Go does; empty if there is none. */
     public static String of(X509Certificate certificate) {
         var name = "";
         try {

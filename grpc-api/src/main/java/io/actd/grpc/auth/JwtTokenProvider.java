@@ -14,14 +14,14 @@ import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON web tokens: they carry their user, the auth revision and their end, so no member has to remember them (spec A-23). Any
- * process with the public key can check them. Thread-safe.
+ * Issues and verifies JSON Web Tokens. A token carries its user, auth revision and expiry time, so members need not
+ * store it (spec A-23). Any process with the public key can verify it. Thread-safe.
  */
 public final class JwtTokenProvider implements TokenProvider {
     private static final String USER = "username";
     private static final String REVISION = "revision";
 
-    /** Checking a signature takes up to a hundred times as long as a Get, so valid tokens are remembered. */
+    /** Verifying a signature takes up to a hundred times as long as a Get, so valid tokens are cached. */
     private static final long REMEMBERED_BYTES =
             Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 100);
 
@@ -41,13 +41,13 @@ public final class JwtTokenProvider implements TokenProvider {
             .build();
 
     /**
-     * @param method as RFC 7518 names it, e.g. {@code ES256}; tokens signed in another way are refused
-     * @param signing null if this member only checks tokens
+     * @param method the algorithm as RFC 7518 names it, e.g. {@code ES256}; tokens signed with another one are rejected
+     * @param signing the private key or shared secret; null if this member only verifies tokens
      * @param checking the public key; the same as {@code signing} if that is a shared secret
-     * @param life of a new token, whether it is used or not
-     * @throws IllegalArgumentException if a key is not of that method's kind, or the two do not belong together
+     * @param life time to live of a new token; using the token does not extend it
+     * @throws IllegalArgumentException if a key does not suit the algorithm, or the two keys do not match
      */
-    @SuppressWarnings("unchecked") // the library checks the kind of a key when it is used
+    @SuppressWarnings("unchecked") // the library checks the key type on use
     public JwtTokenProvider(String method, @Nullable Key signing, Key checking, Duration life) {
         this.method = (SecureDigestAlgorithm<Key, ?>) Jwts.SIG.get().forKey(method);
         this.signing = signing;
@@ -66,12 +66,17 @@ public final class JwtTokenProvider implements TokenProvider {
         }
     }
 
-    /** False if there is only a key to check tokens with. */
+    /** False if there is only a verification key. */
     public boolean canIssue() {
         return signing != null;
     }
 
-    /** @param authRevision auth revision at which the password was checked */
+    /**
+     * Returns a signed token for the user.
+     *
+     * @param authRevision the auth revision at which the password was checked
+     * @throws IllegalStateException unless {@link #canIssue}
+     */
     public String issue(String user, long authRevision) {
         if (signing == null) throw new IllegalStateException("no key to sign with");
         return sign(user, authRevision, signing);
@@ -86,7 +91,7 @@ public final class JwtTokenProvider implements TokenProvider {
                 .compact();
     }
 
-    /** The identity in the token; null if the token is not valid or has expired. */
+    /** Returns the identity in the token, or null if the token is invalid or has expired. */
     public @Nullable AuthInfo check(String token) {
         var known = proved.getIfPresent(token);
         if (known == null) {

@@ -12,11 +12,11 @@ import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
- * Hashes passwords. One hash takes tens of milliseconds of a processor, so a few threads do nothing else: a flood of logins
- * delays only logins, and logins beyond a full queue are refused.
+ * Hashes passwords with bcrypt. One hash takes tens of milliseconds of CPU time, so hashing has a small thread pool of
+ * its own: a flood of logins delays only logins, and is rejected when the queue is full.
  */
 public final class PasswordHasher {
-    /** bcrypt would silently cut longer passwords off. */
+    /** bcrypt would silently truncate longer passwords. */
     private static final int MOST_BYTES = 72;
 
     private static final int WAITING = 128;
@@ -27,6 +27,9 @@ public final class PasswordHasher {
     private final int cost;
     private final ThreadPoolExecutor threads;
 
+    /**
+     * @param cost the bcrypt work factor, 4 to 31
+     */
     public PasswordHasher(int cost) {
         this.cost = cost;
         int few = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
@@ -39,7 +42,7 @@ public final class PasswordHasher {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Runs a task that hashes; refuses the call if too many tasks wait. */
+    /** Runs a hashing task on the pool. Rejects the call if the queue is full, and fails it if the task throws. */
     public void run(UnaryCall call, Runnable task) {
         try {
             threads.execute(() -> {
@@ -54,25 +57,26 @@ public final class PasswordHasher {
         }
     }
 
+    /** Whether the password exceeds bcrypt's limit of 72 bytes in UTF-8. */
     public static boolean isTooLong(String password) {
         return password.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES;
     }
 
-    /** The hash as bcrypt writes it: {@code $2a$10$…}. Slow. */
+    /** Returns the hash in bcrypt's format, {@code $2a$10$…}. Slow: call it from a task of {@link #run}. */
     public String hash(String password) {
         var salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         return Bcrypt.hash(password.getBytes(StandardCharsets.UTF_8), salt, cost);
     }
 
-    /** False also if {@code hash} is not a bcrypt hash. Slow. */
+    /** Whether the password has this hash; false if {@code hash} is not a bcrypt hash. As slow as {@link #hash}. */
     public static boolean matches(String password, String hash) {
         return Bcrypt.matches(password.getBytes(StandardCharsets.UTF_8), hash);
     }
 
     /**
-     * A class of its own, so that members without passwords never open the signed jar of Bouncy Castle: Java would check the
-     * signatures of thousands of classes at each start, and keep them.
+     * A separate class, so that a member without passwords never opens Bouncy Castle's signed jar. The JVM would verify
+     * the signatures of thousands of classes at each start, and keep them in memory.
      */
     private static final class Bcrypt {
         static String hash(byte[] password, byte[] salt, int cost) {

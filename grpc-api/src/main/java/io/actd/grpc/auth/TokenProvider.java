@@ -2,16 +2,16 @@ package io.actd.grpc.auth;
 
 import java.time.Duration;
 
-/** The tokens that clients get at login, so that later calls need no password (spec A-23). */
+/** The type of token that Authenticate returns, so that later calls need no password (spec A-23). */
 public sealed interface TokenProvider permits TokenProvider.Simple, JwtTokenProvider, TokenProvider.None {
     /**
-     * Random letters that all members remember, in memory.
+     * Random strings that every member keeps in memory.
      *
-     * @param life how long a token lives after its last use
+     * @param life how long a token stays valid after its last use
      */
     record Simple(Duration life) implements TokenProvider {}
 
-    /** No logins: users authenticate with certificates. */
+    /** No tokens: users authenticate with client certificates. */
     enum None implements TokenProvider {
         INSTANCE
     }

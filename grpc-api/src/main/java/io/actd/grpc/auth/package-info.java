@@ -1,4 +1,4 @@
-/** Authentication of callers, and checks of their rights (spec auth.md). */
+/** Authentication and authorization of callers (spec auth.md). */
 @NullMarked
 package io.actd.grpc.auth;
 

@@ -11,14 +11,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The requests of one stream for the audit log. The next answer counts as the answer to a request; for a request that creates a
- * watch, it is the next answer that confirms a watch. Requests without an answer when the stream ends get the status of the
- * stream.
+ * Pairs the requests of one stream with their responses for the audit log. A request is paired with the next response;
+ * a watch create request with the next response that has {@code created} set. Requests that are still pending when the
+ * stream closes get the status of the stream.
  */
 final class AuditedStream {
     private static final int SMALL_BYTES = 512;
 
-    /** An entry retains its request, which has so many bytes. */
+    /** An entry retains its request; {@code bytes} is the size of that request. */
     private record Unanswered(Auditor.Entry entry, int bytes) {}
 
     private final Auditor audit;
@@ -34,7 +34,7 @@ final class AuditedStream {
         this.caller = caller;
     }
 
-    /** The request, once there is room for its line. */
+    /** Completes with the request once the audit log has capacity for its record. */
     <Q extends Message> CompletionStage<Q> received(Q request) {
         boolean makesNone = request instanceof WatchRequest watch && !watch.hasCreateRequest();
         var entry = makesNone ? null : audit.begin(method, request, caller);
@@ -62,7 +62,7 @@ final class AuditedStream {
         request.entry().ended(status, response);
     }
 
-    /** Ordinary requests are not counted, so that a keep-alive never fails because of other calls. */
+    /** Small requests are not counted, so that a keep-alive never fails because of other calls. */
     private synchronized boolean resize(int bytes) {
         return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
     }

@@ -7,16 +7,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives every request and its outcome, for the audit log. Thread-safe. */
 public interface Auditor {
-    /** Null if the request is not recorded. */
+    /** Starts the record of a request. Returns null if the request is not recorded. */
     @Nullable
     Entry begin(MethodDescriptor method, Message request, Caller caller);
 
-    /** Incomplete while no request may begin, because the audit log has no room for its line. */
+    /** Returns a future that is incomplete while the audit log is full and no request may start. */
     CompletableFuture<?> room();
 
-    /** A request without an answer yet. */
+    /** The record of a request that has not completed yet. */
     interface Entry {
-        /** @param response null if there is none, or not in one piece */
+        /**
+         * Writes the record.
+         *
+         * @param response null if there is none, or if it is streamed
+         */
         void ended(GrpcStatus status, @Nullable Message response);
     }
 }

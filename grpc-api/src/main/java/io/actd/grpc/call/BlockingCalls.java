@@ -11,8 +11,8 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The unary calls that may wait without limit, as for a lock. Such a call ends for the same reasons as a stream ({@link StreamLifecycle}):
- * its deadline, a lost leader, or the end of the server. Thread-safe.
+ * Tracks the unary calls that may wait indefinitely, such as Lock. Such a call fails for the same reasons as a stream
+ * ({@link StreamLifecycle}): its deadline expires, the leader is lost, or the server stops. Thread-safe.
  */
 final class BlockingCalls {
     private final ReadApi member;
@@ -21,7 +21,9 @@ final class BlockingCalls {
     private final Set<UnaryCall> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    /** @param leaderChecks their period, if the caller asks for a leader */
+    /**
+     * @param leaderChecks how often to check for a leader, if the caller requires one
+     */
     BlockingCalls(ReadApi member, ActorSystem<?> system, Duration leaderChecks) {
         this.member = member;
         this.system = system;

@@ -13,24 +13,27 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A large answer that is complete and waits until its client takes it. Until then its bytes count as held memory, because a
- * client that does not read can leave many answers waiting.
+ * A large, fully encoded response that waits for its client to read it. Until then its bytes count against the memory
+ * budget, because a client that does not read can leave many responses pending.
  */
 public final class BufferedResponse implements Iterator<ByteString> {
-    /** Shorter answers go to their connection whole, which counts them if they have to wait. */
+    /** Responses up to this size go straight to their connection, which accounts for them if they have to wait. */
     public static final int LEAST_BYTES = 32 << 10;
 
-    /** There is no memory for the answer. */
+    /** The memory budget has no capacity for the response. */
     public static final class NoRoom extends RuntimeException {
         @Serial
         private static final long serialVersionUID = 1L;
 
         private NoRoom() {
-            super("no room for an answer", null, false, false);
+            super("memory budget for responses is exhausted", null, false, false);
         }
     }
 
-    /** Of a strict response: frees its memory. The connection runs it when it has sent, dropped or counted the bytes. */
+    /**
+     * An attribute of a strict response that frees its memory. The connection runs it once it has sent or dropped the
+     * bytes, or accounts for them itself.
+     */
     public static final AttributeKey<Runnable> RELEASE = AttributeKey.create("release", Runnable.class);
 
     private final ByteString first;
@@ -38,17 +41,18 @@ public final class BufferedResponse implements Iterator<ByteString> {
     private int taken;
 
     private BufferedResponse(byte[] bytes) {
-        // The connection asks for the last byte when it has sent the others. That byte is copied, so the array is free
-        // then.
+        // The connection pulls the last byte once it has sent the others. That byte is a copy, so the array is
+        // unreachable by then.
         this.last = ByteString.fromArray(bytes, bytes.length - 1, 1);
         this.first = ByteString.fromArrayUnsafe(bytes, 0, bytes.length - 1);
     }
 
     /**
-     * Throws {@link NoRoom}.
+     * Returns a source of the bytes, which holds their memory until it terminates.
      *
-     * @param bytes more than {@link #LEAST_BYTES}; not to be changed any more
-     * @param replies what answers may hold
+     * @param bytes more than {@link #LEAST_BYTES}; must not be modified afterwards
+     * @param replies the memory budget for responses
+     * @throws NoRoom if the budget is exhausted
      */
     public static Source<ByteString, NotUsed> of(byte[] bytes, MemoryBudgets.Share replies) {
         var answer = new BufferedResponse(bytes);
@@ -63,7 +67,11 @@ public final class BufferedResponse implements Iterator<ByteString> {
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
     }
 
-    /** Holds memory for a strict response, and returns the value of its {@link #RELEASE} attribute. Throws {@link NoRoom}. */
+    /**
+     * Reserves memory for a strict response, and returns the value of its {@link #RELEASE} attribute.
+     *
+     * @throws NoRoom if the budget is exhausted
+     */
     public static Runnable hold(int bytes, MemoryBudgets.Share replies) {
         return new Runnable() {
             private final Cleaner.Cleanable held = hold(this, bytes, replies);

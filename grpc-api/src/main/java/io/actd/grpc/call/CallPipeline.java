@@ -16,11 +16,14 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of every call, in this order: it is counted, let in or refused, served by its method, and counted again. */
+/**
+ * The steps that every call passes, in this order: start metrics, admission checks, the service method, completion
+ * metrics.
+ */
 public final class CallPipeline {
-    /** Heap that a waiting call takes besides the bytes of its request. */
+    /** Heap that a pending call uses in addition to the bytes of its request. */
     private static final long CALL_BYTES = 768;
-    /** The same for each operation of a txn. */
+    /** Additional heap for each operation of a txn. */
     private static final long OPERATION_BYTES = 150;
 
     private final ReadApi member;
@@ -32,9 +35,9 @@ public final class CallPipeline {
     private final @Nullable Auditor audit;
 
     /**
-     * @param rights identifies the caller; null if it has the permission
-     * @param electionTimeout period of the checks of spec W-29
-     * @param audit null if calls are not written down
+     * @param rights returns the error if the caller lacks the permission, otherwise null
+     * @param electionTimeout the interval of the leader checks of spec W-29
+     * @param audit null if the audit log is disabled
      */
     public CallPipeline(
             ReadApi member,
@@ -51,7 +54,7 @@ public final class CallPipeline {
         this.electionTimeout = electionTimeout;
     }
 
-    /** Never throws; the answer comes now or later, on any thread. */
+    /** Serves a unary call. Never throws; the response is written now or later, on any thread. */
     public <Q extends Message> UnaryCall serve(
             RpcMethod.Unary<Q> method, Q request, Caller caller, ResponseWriter answer) {
         var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
@@ -88,8 +91,9 @@ public final class CallPipeline {
     }
 
     /**
-     * The answers to a stream of requests; every failure among them is an {@link RpcException}. Throws one if the call is
-     * refused before it begins (spec O-3).
+     * Serves a streaming call. The returned source fails only with {@link RpcException}.
+     *
+     * @throws RpcException if the call is rejected before it starts (spec O-3)
      */
     public <Q extends Message> Source<StreamMessage, NotUsed> serve(
             RpcMethod.Streaming<Q> method, Source<Q, NotUsed> requests, Caller caller) {
@@ -115,13 +119,13 @@ public final class CallPipeline {
                 .via(new StreamLifecycle(counters, mark, caller, electionTimeout, member, audited));
     }
 
-    /** Ends all streams and all calls that wait without limit (spec W-33). */
+    /** Fails all streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
     public void stop() {
         ending.abort(new RpcException(EtcdError.STOPPED));
         longCalls.stop();
     }
 
-    /** Steps 2 to 4 of spec O-1, then identity and permission. */
+    /** Steps 2 to 4 of spec O-1, then authentication and authorization. Returns null if the call is admitted. */
     private @Nullable EtcdError refusal(RpcMethod method, Caller caller) {
         if (method.requires().voter() && member.isLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
         if (member.state().isCorrupt() && !method.tellsHowTheMemberIs()) return EtcdError.STORE_CORRUPT;

@@ -11,16 +11,16 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client behind a call, and what it sent along with the request (spec MD-1).
+ * The client of a call, and the metadata that it sent with the request (spec MD-1).
  *
- * @param address where the connection comes from
- * @param token that of a login (spec A-18), null if absent
- * @param tls of the connection, whose certificate may name the user (spec A-20); null without TLS, and if it may not
+ * @param address the remote address of the connection
+ * @param token the auth token (spec A-18); null if absent
+ * @param tls the session, whose certificate may name the user (spec A-20); null without TLS, and for gateway requests
  * @param requireLeader {@code hasleader: true} (spec MD-2)
- * @param apiVersion {@code client-api-version}, a char for each byte; null if absent (spec MD-3)
- * @param traceParent the span of the client that the call is part of, as W3C Trace Context writes it; null if it told none
- * @param deadlineNanos {@link System#nanoTime} after which the client no longer waits, 0 without a deadline
- * @param connectionMemory the connection's part of the member's memory; null if the server does not provide one
+ * @param apiVersion {@code client-api-version}, one char for each byte; null if absent (spec MD-3)
+ * @param traceParent the client's parent span in W3C Trace Context format; null if absent
+ * @param deadlineNanos the deadline as a {@link System#nanoTime} value; 0 if there is none
+ * @param connectionMemory the connection's share of the member's memory; null if the server does not provide one
  */
 public record Caller(
         RemoteAddress address,
@@ -35,12 +35,15 @@ public record Caller(
     public static final AttributeKey<MemoryBudgets> CONNECTION_MEMORY =
             AttributeKey.create("connection-memory", MemoryBudgets.class);
 
-    /** Equal for calls of the same connection. The address is not enough: clients of a unix socket have none. */
+    /**
+     * Returns a key that is equal for calls on the same connection. The address is not enough, because clients of a
+     * Unix socket have none.
+     */
     public Object connection() {
         return connectionMemory == null ? address : connectionMemory;
     }
 
-    /** The share that the bytes of this call count in. */
+    /** Returns the share of the budget that this call is charged to: its connection's, or else the member's. */
     public MemoryBudgets.Share memory(MemoryBudgets.Budget holder, MemoryBudgets member) {
         return (connectionMemory == null ? member : connectionMemory).of(holder);
     }
@@ -58,7 +61,7 @@ public record Caller(
         }
     }
 
-    /** How long the client still waits. Only for callers with a deadline. */
+    /** Returns the time until the deadline, zero if it has passed. Only for callers with a deadline. */
     public Duration patience() {
         return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }

@@ -4,9 +4,9 @@ import io.actd.protocol.EtcdError;
 import java.util.List;
 
 /**
- * How a call ended, as the client sees it.
+ * The final status of a call, as the client sees it.
  *
- * @param code 0 to 16
+ * @param code the gRPC status code, 0 to 16
  * @param message not yet percent-encoded
  */
 public record GrpcStatus(int code, String message) {
@@ -20,7 +20,7 @@ public record GrpcStatus(int code, String message) {
     public static final int INTERNAL = 13;
     public static final int UNAUTHENTICATED = 16;
 
-    /** As gRPC's own libraries write them, by code. */
+    /** The names of the status codes as grpc-go spells them, indexed by code. */
     public static final List<String> NAMES = List.of(
             "OK",
             "Canceled",
@@ -41,32 +41,37 @@ public record GrpcStatus(int code, String message) {
             "Unauthenticated");
 
     public static final GrpcStatus OK = new GrpcStatus(0, "");
+    /** The client cancelled the call or disconnected. */
     public static final GrpcStatus CLIENT_LEFT = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
 
+    /** Returns the name of the code, e.g. {@code InvalidArgument}. */
     public String name() {
         return NAMES.get(code);
     }
 
+    /** Returns the status with the code and text of the error. */
     public static GrpcStatus of(EtcdError refusal) {
         return new GrpcStatus(refusal.code(), refusal.text());
     }
 
-    /** The status in the words of Go's gRPC, for a message whose length does not fit a signed int. */
+    /** Returns grpc-go's status for a message whose length does not fit a signed int. */
     public static GrpcStatus tooLarge(long bytes) {
         return new GrpcStatus(
                 RESOURCE_EXHAUSTED,
                 "grpc: trying to send message larger than max (" + bytes + " vs. " + Integer.MAX_VALUE + ")");
     }
 
+    /** Returns a status with code 12. */
     public static GrpcStatus unimplemented(String message) {
         return new GrpcStatus(UNIMPLEMENTED, message);
     }
 
+    /** Returns a status with code 13. */
     public static GrpcStatus internal(String message) {
         return new GrpcStatus(INTERNAL, message);
     }
 
-    /** An unexpected failure of this server, not of the request. The text names only the kind of failure. */
+    /** Returns INTERNAL for an unexpected server failure. The message reveals only the type of the exception. */
     public static GrpcStatus unexpected(Throwable failure) {
         return internal("actd: internal error: " + failure.getClass().getSimpleName());
     }

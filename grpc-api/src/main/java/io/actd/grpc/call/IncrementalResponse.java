@@ -15,23 +15,26 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One answer that is read as fast as the client takes it. Each part is a task of its own: many such answers take
- * turns, and none keeps a thread.
+ * A response that is produced part by part, as fast as the client reads it. Each part is a separate task, so many
+ * responses share the executor and none occupies a thread.
  *
- * <p>Nothing is held before the HTTP layer takes the answer: it never does if the client has left meanwhile.
+ * <p>No resources are acquired before the HTTP layer materializes the source, which it never does if the client has
+ * already disconnected.
  */
 public final class IncrementalResponse<T> {
-    /** How long a client may take nothing before the rest of the answer is dropped, because unread parts take memory here. */
+    /**
+     * How long a client may read nothing before the rest of the response is dropped, because unread parts use memory.
+     */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** Frees the memory of answers that the HTTP layer forgets when their connection ends. */
+    /** Frees the memory of responses that the HTTP layer abandons when their connection closes. */
     static final Cleaner FORGOTTEN = Cleaner.create();
 
     /**
-     * An open answer.
+     * An open response.
      *
-     * @param next returns the next part, null at the end; may block
-     * @param close frees what the answer holds; any thread
+     * @param next returns the next part, or null after the last; may block
+     * @param close releases the resources of the response; called on any thread
      */
     public record Parts<T>(Supplier<@Nullable T> next, Runnable close) {}
 
@@ -43,7 +46,11 @@ public final class IncrementalResponse<T> {
         this.held = FORGOTTEN.register(this, parts.close());
     }
 
-    /** @param open begins to read; run on {@code reads}, as everything that blocks */
+    /**
+     * Returns a source of the parts. It fails with DEADLINE_EXCEEDED if the client reads nothing for a minute.
+     *
+     * @param open starts reading; like every blocking step, it runs on {@code reads}
+     */
     public static <T> Source<T, NotUsed> of(Supplier<Parts<T>> open, Executor reads) {
         return Source.unfoldResourceAsync(
                         () -> CompletableFuture.supplyAsync(() -> new IncrementalResponse<>(open.get()), reads),

@@ -7,11 +7,11 @@ import org.apache.pekko.http.javadsl.model.RemoteAddresses;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata of a request, added field by field. The first value of a name counts. */
+/** Collects the metadata of a request, header by header. The first value of a name wins. */
 public final class Metadata {
     private static final String BEARER = "Bearer ";
 
-    /** Clients may write 99999999H; Pekko's timers take at most 248 days. */
+    /** Clients may send 99999999H, but Pekko's timers accept at most 248 days. */
     private static final long FOREVER = TimeUnit.DAYS.toNanos(100);
 
     private static final long MALFORMED = -1;
@@ -24,7 +24,11 @@ public final class Metadata {
     private boolean gateway;
     private long deadlineNanos;
 
-    /** @param name in lower case; unknown names are ignored */
+    /**
+     * Adds a header.
+     *
+     * @param name in lower case; unknown names are ignored
+     */
     public void add(String name, String value) {
         switch (name) {
             case "hasleader" -> leader = leader != null ? leader : value;
@@ -37,7 +41,9 @@ public final class Metadata {
         }
     }
 
-    /** False if it is no timeout of gRPC (spec wire.md §8.5). */
+    /**
+     * Sets the deadline from a {@code grpc-timeout} value. Returns false if the value is malformed (spec wire.md §8.5).
+     */
     public boolean addTimeout(String timeout) {
         long nanos = nanos(timeout);
         endAfter(nanos);
@@ -49,7 +55,7 @@ public final class Metadata {
         deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, FOREVER));
     }
 
-    /** The caller that sent this metadata with the request. */
+    /** Returns the caller that sent this metadata with the request. */
     public Caller caller(HttpRequest request) {
         var login = token != null ? token : authorization;
         var tls = gateway
@@ -68,7 +74,9 @@ public final class Metadata {
                 request.getAttribute(Caller.CONNECTION_MEMORY).orElse(null));
     }
 
-    /** Digits, at most eight, and a unit: {@code 5S}, {@code 250m}; else {@link #MALFORMED}. */
+    /**
+     * Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns {@link #MALFORMED}.
+     */
     static long nanos(String timeout) {
         int digits = timeout.length() - 1;
         if (digits < 1 || digits > 8) return MALFORMED;

@@ -32,12 +32,17 @@ public final class MethodTable {
     private final Map<String, Map<String, RpcMethod>> services = new HashMap<>();
     private final List<ServiceDescription> descriptions = new ArrayList<>();
 
+    /**
+     * @param metrics provides the counters of each method
+     */
     public MethodTable(ApiMetrics metrics) {
         this.metrics = metrics;
     }
 
     /**
-     * @param description of the generated interface that {@code service} implements
+     * Registers all methods of a service.
+     *
+     * @param description describes the generated interface that {@code service} implements
      * @throws IllegalArgumentException if a method of the service has no {@link Requires}
      */
     public void add(ServiceDescription description, Object service) {
@@ -49,11 +54,12 @@ public final class MethodTable {
         descriptions.add(description);
     }
 
-    /** The methods of a service by name, null if there is no such service. */
+    /** Returns the methods of a service by name, or null if there is no such service. */
     public @Nullable Map<String, RpcMethod> service(String name) {
         return services.get(name);
     }
 
+    /** Returns the registered services, for server reflection. */
     public List<ServiceDescription> descriptions() {
         return List.copyOf(descriptions);
     }
@@ -83,7 +89,7 @@ public final class MethodTable {
     }
 
     private static Source<Message, NotUsed> first(Source<Message, NotUsed> requests) {
-        // Lazy, because a failed source would fail at once, before its turn.
+        // Lazy, because a failed source would fail the stream at once, even if a request arrives.
         var missing = Source.lazySource(() ->
                 Source.<Message>failed(new RpcException(GrpcStatus.internal("grpc: received no request message"))));
         return requests.orElse(missing).take(1);

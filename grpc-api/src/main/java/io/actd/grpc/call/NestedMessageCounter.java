@@ -25,12 +25,12 @@ public final class NestedMessageCounter {
         if (++count > MAX) throw new RpcException(EtcdError.TOO_MANY_OPS);
     }
 
-    /** Whether an encoding of so many bytes can have too many messages. */
+    /** Whether an encoded message of this size can exceed the limit. */
     public static boolean mayExceed(int bytes) {
         return bytes / 2 > MAX;
     }
 
-    /** Counts those of an encoded message, as {@link #add} does. */
+    /** Counts the nested messages of an encoded message. Throws {@link RpcException} if there are too many. */
     public static void check(Descriptor root, CodedInputStream in) throws IOException {
         var messages = new NestedMessageCounter();
         var enclosing = new ArrayDeque<Enclosing>();

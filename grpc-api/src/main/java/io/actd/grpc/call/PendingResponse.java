@@ -5,11 +5,14 @@ import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /**
- * A response that is not ready yet. Through it, the connection tells the call that the client has left. The stages that depend on it
- * pass that on. Thread-safe.
+ * A future response through which the connection notifies the call that the client has cancelled or disconnected.
+ * Dependent stages share the notification. Thread-safe.
  */
 public class PendingResponse<T> extends CompletableFuture<T> {
-    /** A request attribute: completed when the response has been sent or the client has left. Other servers may not provide it. */
+    /**
+     * A request attribute that completes when the response has been sent or the client has gone. Other servers may not
+     * provide it.
+     */
     public static final AttributeKey<Closed> CLOSED = AttributeKey.create("closed", Closed.class);
 
     /** The value of {@link #CLOSED}. */
@@ -25,7 +28,7 @@ public class PendingResponse<T> extends CompletableFuture<T> {
         this.abandoned = abandoned;
     }
 
-    /** The client no longer waits. The response is completed all the same. */
+    /** Signals that the client no longer waits. The response is still completed. */
     public void abandon() {
         abandoned.complete(Done.getInstance());
     }

@@ -9,6 +9,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Requires {
+    /** The callers that are admitted while auth is enabled. */
     Permission value();
 
     /** False if learners serve the method too, or if the method decides (spec M-14). */

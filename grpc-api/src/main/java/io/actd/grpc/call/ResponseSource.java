@@ -29,7 +29,7 @@ public record ResponseSource(Supplier<ResponseReader> open, Executor executor, b
         return write ? source.mapError(RuntimeException.class, ResponseSource::dropped) : source;
     }
 
-    /** The error for a write whose response could not be read. */
+    /** Returns the error for a write whose response could not be read. */
     static RpcException dropped(RuntimeException cause) {
         RpcException.of(cause); // logs an unexpected cause
         return new RpcException(EtcdError.RESPONSE_DROPPED);

@@ -2,17 +2,17 @@ package io.actd.grpc.call;
 
 import com.google.protobuf.Message;
 
-/** Writes the one answer of a unary call back to the client. Thread-safe: the first answer counts. */
+/** Writes the single response of a unary call to the client. Thread-safe: the first outcome wins. */
 public interface ResponseWriter {
-    /** False if the call had its answer before. Throws if the response can not be written. */
+    /** Sends the message. Returns false if the call has already completed; throws if the response cannot be written. */
     boolean ok(Message response);
 
-    /** False if the call had its answer before. */
+    /** Streams the response. Returns false if the call has already completed. */
     boolean ok(ResponseSource response);
 
-    /** False if the call had its answer before. Never throws. */
+    /** Sends an error status. Returns false if the call has already completed. Never throws. */
     boolean failed(GrpcStatus status);
 
-    /** Runs the action if the client cancels the call or its connection ends. */
+    /** Runs the action if the client cancels the call or its connection closes. */
     void whenAbandoned(Runnable action);
 }

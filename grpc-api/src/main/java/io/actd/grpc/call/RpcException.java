@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
+/** Fails a call with a status. Has no stack trace, because it is meant for the client, not the operator. */
 public final class RpcException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -19,21 +19,25 @@ public final class RpcException extends RuntimeException {
 
     private final transient GrpcStatus status;
 
+    /**
+     * @param status sent to the client unchanged
+     */
     public RpcException(GrpcStatus status) {
         super(status.message(), null, false, false);
         this.status = status;
     }
 
+    /** Uses the code and text of the error. */
     public RpcException(EtcdError refusal) {
         this(GrpcStatus.of(refusal));
     }
 
-    /** Throws the error, if there is one. */
+    /** Throws the error unless it is null. */
     public static void check(@Nullable EtcdError refusal) {
         if (refusal != null) throw new RpcException(refusal);
     }
 
-    /** The status that a client gets for a failure. If the failure is unexpected, the log gets its cause. */
+    /** Maps a failure to the status that the client receives. Unexpected failures are logged. */
     public static RpcException of(Throwable failure) {
         return switch (failure) {
             case RpcException known -> known;
@@ -42,12 +46,13 @@ public final class RpcException extends RuntimeException {
             case ReadCompactedException overtaken -> new RpcException(EtcdError.COMPACTED);
             case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
             default -> {
-                log.error("a call could not be answered", failure);
+                log.error("failed to serve RPC", failure);
                 yield new RpcException(GrpcStatus.unexpected(failure));
             }
         };
     }
 
+    /** Returns the status that the client receives. */
     public GrpcStatus status() {
         return status;
     }

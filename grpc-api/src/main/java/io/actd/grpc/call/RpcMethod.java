@@ -9,7 +9,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** An RPC: its name and messages, whether learners serve it, and the code that answers it. */
+/** An RPC: its descriptor, its admission requirements, its counters, and the code that serves it. */
 public sealed interface RpcMethod {
     MethodDescriptor descriptor();
 
@@ -17,12 +17,12 @@ public sealed interface RpcMethod {
 
     ApiMetrics.Rpc counters();
 
-    /** True only for Status, which a member answers whatever is wrong with it. */
+    /** True only for Status, which is served even by a corrupt or overloaded member. */
     default boolean tellsHowTheMemberIs() {
         return descriptor().getFullName().equals("etcdserverpb.Maintenance.Status");
     }
 
-    /** One request, one answer. */
+    /** One request, one response. */
     record Unary<Q extends Message>(
             MethodDescriptor descriptor,
             Requires requires,
@@ -32,7 +32,7 @@ public sealed interface RpcMethod {
             implements RpcMethod {}
 
     /**
-     * Any number of answers, and of requests if the descriptor says so.
+     * A stream of responses, and of requests if the descriptor says so.
      *
      * @param inParts whether responses may be {@link StreamMessage.InParts}
      */
@@ -44,22 +44,28 @@ public sealed interface RpcMethod {
             boolean inParts,
             StreamBody<Q> body)
             implements RpcMethod {
-        /** The bytes of these responses on the wire. */
+        /** Returns the wire encoding of the responses. */
         public Source<ByteString, NotUsed> encode(Source<StreamMessage, NotUsed> responses, StreamEncoding encoding) {
-            // flatMapConcat takes one response ahead of the client, and drops it if the call fails.
+            // flatMapConcat prefetches one response, and drops it if the call fails.
             return inParts
                     ? responses.flatMapConcat(response -> response.encode(encoding))
                     : responses.map(response -> encoding.message(((StreamMessage.Whole) response).message()));
         }
     }
 
-    /** A call fails if this throws or if the stage fails; an {@link RpcException} chooses the status. */
+    /**
+     * Implements a unary method. The call fails if this throws or the stage fails; an {@link RpcException} selects the
+     * status.
+     */
     @FunctionalInterface
     interface UnaryBody<Q> {
         CompletionStage<Message> serve(Q request, UnaryCall call);
     }
 
-    /** A call ends with its stream, which is cancelled if the client leaves; an {@link RpcException} chooses the status. */
+    /**
+     * Implements a streaming method. The call lasts as long as the stream, which is cancelled if the client goes away;
+     * an {@link RpcException} selects the status.
+     */
     @FunctionalInterface
     interface StreamBody<Q> {
         Source<StreamMessage, NotUsed> serve(Source<Q, NotUsed> requests, Caller caller);

@@ -23,6 +23,7 @@ public final class StreamCall {
         return Objects.requireNonNull(KEY.get(), "not within a streaming method");
     }
 
+    /** Returns the client and its request metadata. */
     public Caller caller() {
         return caller;
     }

@@ -14,12 +14,18 @@ public interface StreamEncoding {
     ByteString message(Message message);
 
     /**
+     * Encodes the start of a watch response.
+     *
      * @param head the response without its events
-     * @param sizeBytes of the whole response in Protocol Buffers
+     * @param sizeBytes the protobuf size of the whole response
      */
     ByteString begin(WatchResponse head, int sizeBytes);
 
-    /** @param events at least one */
+    /**
+     * Encodes consecutive events.
+     *
+     * @param events at least one
+     */
     byte[] events(List<Event> events);
 
     ByteString separator();

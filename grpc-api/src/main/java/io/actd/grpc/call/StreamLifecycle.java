@@ -15,9 +15,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last stage of every stream of answers. It counts the answers and how the call ended. It ends the call when its deadline has
- * passed, when the answers come from a corrupt store, or when the client asked for a leader and three checks in a row found none
- * (spec W-29).
+ * The last stage of every response stream. It records metrics for the responses and the final status. It fails the call
+ * when its deadline expires, when the store is corrupt, or when the client requires a leader and three consecutive
+ * checks found none (spec W-29).
  */
 final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMessage>> {
     static final int CHECKS_WITHOUT_LEADER = 3;
@@ -35,8 +35,8 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
     private final @Nullable AuditedStream audited;
 
     /**
-     * @param leaderChecks their period, if the caller asks for a leader
-     * @param audited null if the call is not written down
+     * @param leaderChecks how often to check for a leader, if the caller requires one
+     * @param audited null if the audit log is disabled
      */
     StreamLifecycle(
             ApiMetrics.Rpc counters,
@@ -65,7 +65,7 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
 
     private final class Logic extends TimerGraphStageLogic {
         private int checksWithoutLeader;
-        private GrpcStatus status = GrpcStatus.CLIENT_LEFT; // unless something else happens
+        private GrpcStatus status = GrpcStatus.CLIENT_LEFT; // unless the stream completes or fails
 
         Logic() {
             super(shape);

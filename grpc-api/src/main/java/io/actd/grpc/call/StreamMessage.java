@@ -13,7 +13,7 @@ public sealed interface StreamMessage {
     /** The largest part of a response that is sent in parts. */
     int PART_BYTES = 16 << 10;
 
-    /** A message in memory; in parts if it is large. */
+    /** Wraps a message that is in memory. A large one is sent in parts. */
     static StreamMessage of(Message message) {
         int size = message.getSerializedSize();
         return size <= PART_BYTES
@@ -31,10 +31,10 @@ public sealed interface StreamMessage {
                                 rest.drop(PART_BYTES), rest.take(PART_BYTES).compact())));
     }
 
-    /** Its size in Protocol Buffers. */
+    /** Returns the protobuf size of the message. */
     int sizeBytes();
 
-    /** Its bytes on the wire. */
+    /** Returns the wire encoding of the message. */
     Source<ByteString, NotUsed> encode(StreamEncoding encoding);
 
     /** A message that is encoded at once. */

@@ -19,16 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of a unary call. A service method either returns a stage of its own, or returns {@link #response} and completes that
- * through this object, for example by passing it to an actor as its {@link ResponseCallback}. The first outcome counts, on any thread.
+ * The context of a unary call. A service method either returns its own stage, or returns {@link #response} and
+ * completes it through this object, for example by passing it to an actor as a {@link ResponseCallback}. The first
+ * outcome wins, on any thread.
  *
- * <p>A deadline sets no timer: the member answers everything within T (spec OP-61), and clients watch their own deadlines. This
- * class only suppresses answers that come too late. {@link #mayWait} changes that.
+ * <p>A deadline sets no timer: the member responds to everything within its request timeout (spec OP-61), and clients
+ * enforce their own deadlines. This class only suppresses late responses. {@link #mayWait} changes that.
  */
 public final class UnaryCall implements ResponseCallback {
     static final Context.Key<UnaryCall> KEY = Context.key("call");
 
-    /** The rest of a response that is too large for memory, and what frees its memory if it is not sent. */
+    /** The rest of a response that is too large for memory, and the action that frees its memory if it is not sent. */
     private record Attached(ResponseSource response, Runnable discard) {}
 
     private final CompletableFuture<Message> response = new CompletableFuture<>();
@@ -45,11 +46,11 @@ public final class UnaryCall implements ResponseCallback {
 
     private volatile @Nullable Attached attached;
 
-    /** The refusal to send if there is no memory for the answer. */
+    /** The error to send if there is no memory for the response. */
     private EtcdError noRoom = EtcdError.TOO_MANY_REQUESTS;
 
     /**
-     * @param audited null if the call is not written down
+     * @param audited null if the call is not audited
      * @param requestMemory closed when the call no longer needs its request
      */
     UnaryCall(
@@ -74,17 +75,24 @@ public final class UnaryCall implements ResponseCallback {
         return Objects.requireNonNull(KEY.get(), "not within a unary method");
     }
 
-    /** Completed by {@link #ok}, {@link #refuse} and their like. A response that is read while it is sent has no key-values here. */
+    /**
+     * Returns the stage that {@link #ok}, {@link #refuse} and {@link #broken} complete. A streamed response has no
+     * key-values here.
+     */
     @SuppressWarnings("unchecked") // the actors respond with the type that belongs to the request
     public <R extends Message> CompletionStage<R> response() {
         return (CompletionStage<R>) response;
     }
 
+    /** Returns the client and its request metadata. */
     public Caller caller() {
         return caller;
     }
 
-    /** The answer may take any time. From now on the call fails if its client leaves, or as {@link BlockingCalls} says. */
+    /**
+     * Declares that the call may wait indefinitely. From now on it fails if its client goes away, or as
+     * {@link BlockingCalls} describes; {@code onFailure} then runs.
+     */
     public void mayWait(Runnable onFailure) {
         requestMemory.close(); // the service limits such calls itself
         ended.thenAccept(status -> {
@@ -94,7 +102,7 @@ public final class UnaryCall implements ResponseCallback {
         longCalls.watch(this, ended);
     }
 
-    /** The call has proposed a command with this request id. */
+    /** Links the trace of this call to the proposal with this request id. */
     public void proposed(long requestId) {
         if (trace != null) trace.proposed(requestId);
     }
@@ -108,8 +116,9 @@ public final class UnaryCall implements ResponseCallback {
     }
 
     /**
-     * Returns the reply for a write. Its response is read from the store on {@code encoding} if it is small, else while it is sent.
-     * If that fails, the client receives {@link EtcdError#RESPONSE_DROPPED}: any other error would deny that the write was applied.
+     * Returns the callback for a write. Its response is read from the store on {@code encoding} if it is small,
+     * otherwise while it is sent. If that fails, the client receives {@link EtcdError#RESPONSE_DROPPED}, because any
+     * other error would imply that the write was not applied.
      */
     public ResponseCallback writeReply(ReadApi member, Executor encoding) {
         noRoom = EtcdError.RESPONSE_DROPPED;
@@ -149,19 +158,20 @@ public final class UnaryCall implements ResponseCallback {
         ok(reader.skeleton(), new ResponseSource(() -> reader, member.listExecutor(), true), reader::close);
     }
 
+    /** Completes the call with this response, unless it has already completed. */
     public void ok(Message message) {
         response.complete(message);
     }
 
     /**
-     * Answers a read with a response that is read from the store while it is sent.
+     * Completes a read with a response that is streamed from the store.
      *
-     * @param empty the default instance of the response's type
-     * @param open begins to read
+     * @param empty the default instance of the response type
+     * @param open starts reading
      */
     public void ok(Message empty, Supplier<ResponseReader> open, ReadApi member) {
         var memory = requestMemory;
-        // The request may wait long for its executor. Once it is open, the reader accounts for it.
+        // The request may wait long for its executor. Once the reader is open, it accounts for the request.
         Supplier<ResponseReader> opening = () -> {
             try (memory) {
                 return open.get();
@@ -176,6 +186,7 @@ public final class UnaryCall implements ResponseCallback {
         if (!response.complete(head)) discard.run();
     }
 
+    /** Fails the call with this error, unless it has already completed. */
     public void refuse(EtcdError refusal) {
         broken(new RpcException(refusal));
     }

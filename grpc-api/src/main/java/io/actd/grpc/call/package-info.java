@@ -1,6 +1,7 @@
 /**
- * A call as methods see it, whatever wire it came over: {@link io.actd.grpc.call.MethodTable} knows the methods, {@link
- * io.actd.grpc.call.CallPipeline} is what every call passes. gRPC and plain HTTP read requests and write answers.
+ * Calls as service methods see them, independent of the wire format. {@link io.actd.grpc.call.MethodTable} registers
+ * the methods, and every call passes through {@link io.actd.grpc.call.CallPipeline}. The gRPC handler and the JSON
+ * gateway decode requests and encode responses.
  */
 @NullMarked
 package io.actd.grpc.call;

@@ -21,8 +21,8 @@ final class DeletionWatch implements WatchResponseSink {
     private final BooleanSupplier allThere;
 
     /**
-     * Watches from now on, and looks once whether the keys are still there. A watch from an earlier revision would read all changes
-     * since then: with thousands of callers that begin to wait while others write, this took minutes.
+     * Watches from the current revision, and checks once that the keys still exist. A watch from an earlier revision
+     * would read all changes since then, which takes minutes if thousands of callers start waiting while others write.
      */
     DeletionWatch(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allThere) {
         this.allThere = allThere;
@@ -38,7 +38,7 @@ final class DeletionWatch implements WatchResponseSink {
         stream.thenAccept(opened -> opened.tell(command));
     }
 
-    /** Completed when a key was deleted, or may have been: the caller then looks which keys are there. */
+    /** Completes when a key was or may have been deleted. The caller must then check which keys exist. */
     CompletableFuture<Done> over() {
         return over;
     }

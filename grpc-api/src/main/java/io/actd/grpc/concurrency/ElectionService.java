@@ -43,6 +43,9 @@ public final class ElectionService implements Election {
     private final WaitQueues lines;
     private final WatchService watches;
 
+    /**
+     * @param watches serves the watches behind Observe
+     */
     public ElectionService(WaitQueues lines, WatchService watches) {
         this.lines = lines;
         this.watches = watches;
@@ -115,7 +118,7 @@ public final class ElectionService implements Election {
                 .build());
     }
 
-    /** Reports one leader after the other (spec EL-6). */
+    /** Streams the proclamations of each successive leader (spec EL-6). */
     @Override
     @Requires(CHECKED_LATER)
     public Source<LeaderResponse, NotUsed> observe(LeaderRequest request) {
@@ -133,7 +136,10 @@ public final class ElectionService implements Election {
 
     /** One Observe stream. */
     private record Observer(ByteString name, Caller caller, OpenCallBudget.Reservation memory) {
-        /** Reserves memory for the stream, the one within it that follows a leader, the name and that leader's key-value. */
+        /**
+         * Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's
+         * key-value.
+         */
         void hold(long leaderBytes) {
             if (!memory.growTo(2 * OpenCallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
                 throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
@@ -168,7 +174,7 @@ public final class ElectionService implements Election {
                 .setStartRevision(from);
     }
 
-    /** The events of a watch. Ends if its revision is compacted, and fails if it is rejected. */
+    /** The events of a watch. Completes if its revision is compacted, and fails if the watch is rejected. */
     private Source<Pair<ResponseHeader, Event>, NotUsed> events(WatchCreateRequest.Builder create, Caller caller) {
         return watches.watch(WatchRequest.newBuilder().setCreateRequest(create).build(), caller)
                 .takeWhile(response -> {

@@ -15,6 +15,9 @@ import java.util.concurrent.CompletionStage;
 public final class LockService implements Lock {
     private final WaitQueues lines;
 
+    /**
+     * @param lines shared with the Election service
+     */
     public LockService(WaitQueues lines) {
         this.lines = lines;
     }

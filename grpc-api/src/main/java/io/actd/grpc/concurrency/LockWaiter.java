@@ -19,21 +19,21 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller in the line of a name, until its key is the oldest.
+ * One caller in the wait queue of a lock or election, until its key is the oldest.
  *
- * <p>It waits for one key only, the youngest of those older than its own (spec LK-5): so a release wakes one caller, however many
- * wait. It also watches its own key, and fails as soon as that is deleted (spec LK-6). The key of a waiting caller that leaves or
- * fails is deleted (spec LK-8). A key that was the oldest at once stays: the client may have repeated its call, and hold the lock
- * through that key.
+ * <p>It waits only for its predecessor, the newest key that is older than its own (spec LK-5), so a release wakes one
+ * caller however many wait. It also watches its own key, and fails as soon as that is deleted (spec LK-6). If a waiting
+ * caller cancels or fails, its key is deleted (spec LK-8). A key that was the oldest from the start is kept: the client
+ * may have retried its call, and hold the lock through that key.
  *
  * <p>A caller that has to wait counts against the {@link OpenCallBudget}.
  */
 final class LockWaiter {
     /**
-     * A key in the line.
+     * The caller's key in the queue.
      *
-     * @param header of the transaction that found or made it
-     * @param value what stood there before, null if nothing did
+     * @param header the header of the transaction that found or created the key
+     * @param value the previous value; null if the key is new
      */
     record Place(
             ByteString key,
@@ -43,15 +43,15 @@ final class LockWaiter {
             @Nullable ByteString value) {}
 
     /**
-     * The oldest key in the line.
+     * The caller's key is the oldest in the queue.
      *
-     * @param now header of the read that showed it, or of the transaction if there was no older key to wait for
+     * @param now the header of the read that confirmed it, or of the transaction if there was no older key to wait for
      */
     record Won(Place place, ResponseHeader now) {}
 
     private static final int SHORT_LINE = 64;
 
-    /** Heap that a waiter and its watches take apart from keys and values. */
+    /** Heap that a waiter and its watches use, apart from keys and values. */
     private static final long WAITER_BYTES = 6 << 10;
 
     private static final String SESSION_EXPIRED = "mutex: session is expired";
@@ -75,11 +75,11 @@ final class LockWaiter {
     }
 
     /**
-     * Gets in line and waits.
+     * Joins the queue and waits until the caller's key is the oldest.
      *
-     * @param lease 0: a new lease
-     * @param value value for the caller's key, also if the key exists already; null: an existing key keeps its value, a new key
-     *     is empty
+     * @param lease 0 to grant a new lease
+     * @param value the value for the caller's key, even if the key already exists; if null, an existing key keeps its
+     *     value and a new key is empty
      */
     static CompletionStage<Won> await(
             WaitQueues lines, ByteString name, long lease, @Nullable ByteString value, UnaryCall call) {
@@ -100,7 +100,7 @@ final class LockWaiter {
                 .thenCompose(this::waitInLine);
     }
 
-    /** Runs in the applier, which must not search a long line. */
+    /** Runs on the applier's thread, which must not scan a long queue. */
     private CompletionStage<Won> waitInLine(Place mine) {
         var store = lines.member().state().store();
         long shortLine = (long) SHORT_LINE * MvccStore.MIN_KEY_COST_BYTES;
@@ -115,8 +115,7 @@ final class LockWaiter {
     private CompletionStage<Place> enter(long lease, ByteString value, Caller caller) {
         var key = WaitQueues.key(name, lease);
         var all = WaitQueues.all(name);
-        // The second range is there only to check a right: a caller that waits
-        // must be allowed to read all keys of the line.
+        // The second range is only a permission check: a waiter must be allowed to read all keys of the queue.
         var txn = WaitQueues.ifCreatedAt(0, key)
                 .addSuccess(WaitQueues.put(key, value, lease))
                 .addFailure(range(RangeRequest.newBuilder().setKey(key)))
@@ -158,7 +157,7 @@ final class LockWaiter {
         }
         return waited
                 ? lines.get(mine.key(), user).thenApply(now -> {
-                    // A key created at another revision is a new place, at the end of the line.
+                    // A key that was created at another revision is a new entry, at the tail of the queue.
                     boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != mine.createRevision();
                     if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
                     return new Won(mine, now.getHeader());
@@ -182,7 +181,7 @@ final class LockWaiter {
             if (firstWait && previous == null) lines.giveUp(mine.key(), revision, user);
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
-        // Not earlier: until here, the request has counted as that of an ordinary call.
+        // Not earlier, because up to here the request has been charged as an ordinary call.
         if (firstWait) call.mayWait(() -> leave(mine));
         if (over) throw WaitQueues.failure("context canceled");
         older = new DeletionWatch(

@@ -38,14 +38,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The requests that locks and elections make to the member on behalf of their callers. Every refusal reaches the client as
- * UNKNOWN with its own text, except an expired deadline (spec E0.6). Code that goes on with the answer to a write runs in
- * the applier, and must not block.
+ * The reads and writes that locks and elections perform on behalf of their callers. Every error reaches the client as
+ * UNKNOWN with its original text, except an expired deadline (spec E0.6). Continuations of a write run on the applier's
+ * thread and must not block.
  */
 public final class WaitQueues {
     private static final int MOST_OPS = 128;
 
-    /** Life of a lease that the server grants itself (spec LK-2). */
+    /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
     private static final long LEASE_SECONDS = 60;
 
     private final ReadApi member;
@@ -55,6 +55,9 @@ public final class WaitQueues {
     private final AccessControl access;
     private final OpenCallBudget budget;
 
+    /**
+     * @param budget limits the memory of waiters and observers
+     */
     public WaitQueues(
             ReadApi member,
             ProposalApi proposals,
@@ -82,12 +85,15 @@ public final class WaitQueues {
         return budget;
     }
 
-    /** Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and goes on. */
+    /**
+     * Whether the member rejected or dropped the watch. After a compaction, by contrast, the caller reads again and
+     * continues.
+     */
     static boolean isRejected(WatchResponse response) {
         return response.getCanceled() && response.getCompactRevision() == 0;
     }
 
-    /** All keys below a name, also those of other origin (spec LK-10). */
+    /** The range of all keys under a name, including those that were not written by a lock (spec LK-10). */
     static KeyRange all(ByteString name) {
         return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
     }
@@ -132,7 +138,8 @@ public final class WaitQueues {
     }
 
     /**
-     * A transaction that does something only while the key exists and was created at that revision; 0: while the key is absent.
+     * A transaction whose condition is that the key was created at that revision; with revision 0, that the key is
+     * absent.
      */
     static TxnRequest.Builder ifCreatedAt(long revision, ByteString key) {
         return TxnRequest.newBuilder()
@@ -161,7 +168,7 @@ public final class WaitQueues {
         return answer;
     }
 
-    /** The user behind the call. Ask at once: the token may expire while the caller waits. */
+    /** Resolves the user of the call. Call it early, because the token may expire while the caller waits. */
     CompletionStage<String> user(Caller caller) {
         var user = new CompletableFuture<String>();
         ResponseCallback refused = outcome -> settle(user, () -> ok(outcome).toString());
@@ -169,7 +176,10 @@ public final class WaitQueues {
         return user;
     }
 
-    /** Deletes the key of a caller that left, if the caller still has the right to; else the key goes with its lease. */
+    /**
+     * Deletes the key of a caller that stopped waiting, if the user still has permission; otherwise the key expires
+     * with its lease.
+     */
     void giveUp(ByteString key, long createRevision, String user) {
         var header = RequestHeader.newBuilder()
                 .setID(proposals.nextRequestId())
@@ -186,7 +196,7 @@ public final class WaitQueues {
                 : new AuthInfo(user, member.state().auth().revision());
     }
 
-    /** The present pair of the key; an empty answer if there is none. */
+    /** Reads the key linearizably. The response is empty if the key does not exist. */
     CompletionStage<RangeResponse> get(ByteString key, String user) {
         var range = RangeRequest.newBuilder().setKey(key).build();
         return fresh(() -> {
@@ -197,7 +207,7 @@ public final class WaitQueues {
         });
     }
 
-    /** The oldest pair below the name (spec EL-5); an empty answer if there is none. */
+    /** Reads the oldest key-value under the name (spec EL-5). The response is empty if there is none. */
     CompletionStage<RangeResponse> first(ByteString name, Caller caller) {
         var all = all(name);
         var range = RangeRequest.newBuilder()
@@ -219,7 +229,7 @@ public final class WaitQueues {
                         .build();
             }
             var response = read(key);
-            if (response.getKvsCount() > 0) return response; // else it was deleted meanwhile
+            if (response.getKvsCount() > 0) return response; // otherwise it was deleted concurrently
         }
     }
 

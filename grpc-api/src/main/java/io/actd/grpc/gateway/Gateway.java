@@ -32,7 +32,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
-/** Reads requests in JSON, hands them to the {@link CallPipeline} and writes its answers as JSON. */
+/** The JSON gateway: decodes requests, passes them to the {@link CallPipeline}, and encodes the responses. */
 public final class Gateway {
     private static final GrpcStatus NOT_FOUND = new GrpcStatus(GrpcStatus.NOT_FOUND, "Not Found");
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
@@ -45,9 +45,9 @@ public final class Gateway {
     private final JsonStreams streams;
 
     /**
-     * @param maxBytes largest message taken, as gRPC counts it
-     * @param memory what requests and answers may hold
-     * @param patience for a request to come whole
+     * @param maxBytes the largest accepted message, measured in its protobuf encoding
+     * @param memory the budgets for requests and responses
+     * @param patience how long a request may take to arrive completely
      */
     public Gateway(
             MethodTable methods,
@@ -78,7 +78,7 @@ public final class Gateway {
     }
 
     /**
-     * Never fails.
+     * Serves a request. The stage never fails: errors become HTTP responses.
      *
      * @param path begins with {@code /v3/}
      */
@@ -105,8 +105,8 @@ public final class Gateway {
     }
 
     /**
-     * Whether the client means POST. A POSTed form may name another method in a header, because old proxies let only forms
-     * through.
+     * Whether the effective method is POST. A form may override its method in a header, because old proxies pass only
+     * forms.
      */
     private static boolean isPost(HttpRequest request) {
         if (!request.method().equals(HttpMethods.POST)) return false;
@@ -150,7 +150,7 @@ public final class Gateway {
         });
     }
 
-    /** A web socket serves only streams: any other call would be answered after its client has gone. */
+    /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */
     private Source<TextMessage, ?> answers(RpcMethod method, Source<ByteString, ?> frames, Caller caller) {
         return switch (method) {
             case RpcMethod.Unary<?> unary -> Source.never();

@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 /**
  * The metadata in the headers of a JSON request (spec wire.md §8.5).
  *
- * @param trailers the client takes headers behind the answer, too
+ * @param trailers whether the client accepts HTTP trailers
  */
 record JsonHeaders(Caller caller, boolean trailers) {
     private static final String METADATA = "grpc-metadata-";
@@ -27,7 +27,11 @@ record JsonHeaders(Caller caller, boolean trailers) {
             'u', TimeUnit.MICROSECONDS,
             'n', TimeUnit.NANOSECONDS);
 
-    /** @param metadata fields that did not come as headers; throws {@link RpcException} for a malformed timeout or binary header */
+    /**
+     * Throws {@link RpcException} for a malformed timeout or binary header.
+     *
+     * @param metadata fields that did not arrive as headers
+     */
     static JsonHeaders of(HttpRequest request, Metadata metadata) {
         boolean trailers = false;
         var headers = ((org.apache.pekko.http.scaladsl.model.HttpRequest) request).headers();
@@ -47,12 +51,14 @@ record JsonHeaders(Caller caller, boolean trailers) {
                 addTimeout(header.value(), metadata);
             }
         }
-        // The certificate may be that of a proxy, and must not make all clients behind it one user.
+        // The certificate may be a proxy's, and must not turn all clients behind it into one user.
         metadata.add("grpcgateway-accept", "");
         return new JsonHeaders(metadata.caller(request), trailers);
     }
 
-    /** Any whole number and a unit, where gRPC itself takes eight digits at most. 0 and no text at all are no timeout. */
+    /**
+     * Accepts any integer and a unit, whereas gRPC allows at most eight digits. 0 and an empty value mean no timeout.
+     */
     private static void addTimeout(String text, Metadata metadata) {
         if (text.isEmpty()) return;
         int digits = text.length() - 1;

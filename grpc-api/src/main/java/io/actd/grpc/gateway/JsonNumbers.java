@@ -4,21 +4,21 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
 
-/** Whole numbers in any spelling of JSON: {@code 10}, {@code 1e1}, {@code 10.0}. */
+/** Parses integers in any JSON notation: {@code 10}, {@code 1e1}, {@code 10.0}. */
 final class JsonNumbers {
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
     private static final BigInteger MAX_UNSIGNED = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
-    /** Longer numbers fit no field, and take long to read. */
+    /** Longer numbers fit no field, and are slow to parse. */
     private static final int MOST_CHARS = 400;
 
     private JsonNumbers() {}
 
-    /** Throws {@link NumberFormatException} if it is no number of JSON, not whole, or does not fit. */
+    /** Throws {@link NumberFormatException} if the text is not a JSON number, not an integer, or out of range. */
     static long parse(String text, boolean signed) {
         if (text.length() > MOST_CHARS || !NUMBER.matcher(text).matches()) throw new NumberFormatException(text);
         var exact = new BigDecimal(text).stripTrailingZeros();
-        // Checked before the number is written out: 1e999999999 is a short text.
+        // Checked before the number is expanded, because 1e999999999 is a short text.
         if (exact.scale() > 0 || exact.precision() - (long) exact.scale() > 20) throw new NumberFormatException(text);
         var whole = exact.toBigIntegerExact();
         boolean fits =

@@ -41,8 +41,8 @@ final class JsonReader {
     }
 
     /**
-     * The message that the first value says; what follows it is not looked at. No value at all is an empty message. Throws
-     * {@link RpcException} if the value can not be read.
+     * Parses the first JSON value and ignores what follows. Empty input is an empty message. Throws
+     * {@link RpcException} if the value is malformed.
      */
     static <Q extends Message> Q read(byte[] json, Parser<Q> parser) {
         int from = 0;
@@ -50,7 +50,7 @@ final class JsonReader {
         try {
             var empty = parser.parseFrom(ByteString.EMPTY);
             if (from == json.length) return empty;
-            // If the text begins otherwise, the parser would guess its encoding.
+            // With any other first byte, the parser would guess the character encoding.
             if (json[from] != '{') throw invalid("proto: syntax error: a message has to begin with {");
             var in = FACTORY.createParser(json, from, json.length - from);
             in.nextToken();
@@ -58,7 +58,7 @@ final class JsonReader {
             new JsonReader(in).fields(message);
             @SuppressWarnings("unchecked")
             var read = (Q) message.build();
-            in.close(); // gives its buffers back
+            in.close(); // recycles its buffers
             return read;
         } catch (JsonEOFException e) {
             throw invalid("unexpected EOF");
@@ -104,7 +104,7 @@ final class JsonReader {
         }
     }
 
-    /** Skips the value of an unknown field, which must be valid JSON all the same. */
+    /** Skips the value of an unknown field, which must still be valid JSON. */
     private void skip() throws IOException {
         int depth = 0;
         for (var token = in.currentToken(); ; token = next()) {
@@ -135,7 +135,7 @@ final class JsonReader {
         if (value != null) message.setField(field, value);
     }
 
-    /** The value of a field; null for an unknown name of an enum value, which counts as absent. */
+    /** Returns the value of a field, or null for an unknown enum name, which counts as absent. */
     private @Nullable Object value(Message.Builder message, FieldDescriptor field) throws IOException {
         var token = in.currentToken();
         return switch (field.getJavaType()) {
@@ -159,7 +159,7 @@ final class JsonReader {
                         ? field.getEnumType().findValueByName(sound(field, in.getText()))
                         : field.getEnumType().findValueByNumberCreatingIfUnknown(smallNumber(field));
             case FLOAT, DOUBLE ->
-                throw new IllegalStateException(field.getFullName() + " is of a kind etcd does not use");
+                throw new IllegalStateException(field.getFullName() + " has an unsupported field type");
         };
     }
 
@@ -203,7 +203,7 @@ final class JsonReader {
         }
     }
 
-    /** The text of a field; half a surrogate pair is refused. */
+    /** Returns the text, or throws if it has an unpaired surrogate. */
     private String sound(FieldDescriptor field, String text) throws IOException {
         if (!isSound(text)) throw wrong(field);
         return text;

@@ -10,16 +10,16 @@ import io.actd.persistence.environment.MemoryBudgets;
 import java.util.function.BiConsumer;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The answer of a unary call as JSON: the very future that the connection waits for. */
+/** The future HTTP response of a unary gateway call. The connection waits on this object directly. */
 final class JsonResponseWriter extends PendingResponse<HttpResponse> implements ResponseWriter {
     private final boolean trailers;
     private final MemoryBudgets.Share replies;
     private final BiConsumer<ResponseSource, JsonResponseWriter> streams;
 
     /**
-     * @param trailers the client takes headers behind the answer, too
-     * @param replies what answers may hold
-     * @param streams completes the answer with a streamed response
+     * @param trailers whether the client accepts HTTP trailers
+     * @param replies the memory budget for responses
+     * @param streams completes this future with a streamed response
      */
     JsonResponseWriter(
             boolean trailers, MemoryBudgets.Share replies, BiConsumer<ResponseSource, JsonResponseWriter> streams) {

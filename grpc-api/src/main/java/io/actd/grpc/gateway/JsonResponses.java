@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** HTTP responses with JSON in them, and the headers grpc-gateway gives them. */
+/** Builds JSON responses with the headers that grpc-gateway sets. */
 final class JsonResponses {
     private static final HttpResponse OK =
             HttpResponse.create().addHeader(RawHeader.create("Grpc-Metadata-Content-Type", "application/grpc"));
@@ -22,7 +22,7 @@ final class JsonResponses {
     private static final List<HttpHeader> LAST =
             List.of(RawHeader.create("Grpc-Trailer-Content-Type", "application/grpc"));
 
-    /** By gRPC code (spec errors.md §10). */
+    /** HTTP statuses, indexed by gRPC code (spec errors.md §10). */
     private static final StatusCode[] STATUS = {
         StatusCodes.OK,
         StatusCodes.custom(499, "Client Closed Request", "", false, true),
@@ -45,7 +45,9 @@ final class JsonResponses {
 
     private JsonResponses() {}
 
-    /** @param trailers as the client asked for them: then the length is not said */
+    /**
+     * @param trailers whether the client asked for trailers; the response is then chunked
+     */
     static HttpResponse ok(byte[] json, boolean trailers) {
         return trailers
                 ? ok(Source.single(ByteString.fromArrayUnsafe(json)))
@@ -56,7 +58,7 @@ final class JsonResponses {
         return OK.withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, json));
     }
 
-    /** The response to a stream that ended well without a message: it has neither a content type nor metadata. */
+    /** The response to a stream that completed without a message. It has neither a content type nor metadata. */
     static HttpResponse nothing() {
         return HttpResponse.create()
                 .withEntity(HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.empty()));

@@ -21,12 +21,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Calls with many answers: a line of JSON for each answer (spec wire.md §8.3). */
+/** Serves streaming calls, with one line of JSON for each response (spec wire.md §8.3). */
 record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
             RpcMethod.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
-            // Clients of HTTP/1 read no response before they have sent their whole request.
+            // HTTP/1 clients read no response before they have sent their whole request.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
                     ? request.entity().getDataBytes()
                     : Source.completionStage(bodies.whole(request, headers.caller()));
@@ -72,8 +72,8 @@ record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
     }
 
     /**
-     * The first answer, if there is one, and the rest. The status of the response is known only with the first answer. If the
-     * client leaves before it, the stream is cancelled here; after it, the connection does that.
+     * Returns the first element, if there is one, and the rest. The HTTP status is known only with the first element.
+     * If the client disconnects before it, the stream is cancelled here; afterwards the connection cancels it.
      */
     CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
             Source<ByteString, NotUsed> answers, HttpRequest request) {
@@ -85,7 +85,7 @@ record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
         return running.second();
     }
 
-    /** The answers to a web socket, each in a message of its own. */
+    /** The responses for a WebSocket, one text message each. */
     <Q extends Message> Source<TextMessage, NotUsed> answers(
             RpcMethod.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
         var messages = bodies.messages(frames, method.requests(), caller);

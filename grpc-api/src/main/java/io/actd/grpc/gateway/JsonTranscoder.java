@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the protobuf encoding of one message to JSON. The encoding may arrive in parts that end behind a field or behind the
+ * Translates the protobuf encoding of one message to JSON. The encoding may arrive in parts that end after a field or after the
  * length prefix of a nested message, so the message need not fit into memory. Protobuf's {@code JsonFormat} prints only
  * messages that are in memory as a whole.
  */
@@ -141,6 +141,6 @@ final class JsonTranscoder {
     }
 
     private static IllegalStateException unused(FieldDescriptor field) {
-        return new IllegalStateException(field.getFullName() + " is of a kind that no answer of etcd has");
+        return new IllegalStateException(field.getFullName() + " has an unsupported field type");
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a message by both names that JSON may give them. */
+/** Looks up the fields of a message by their proto name or their JSON name. */
 final class JsonType {
     private static final Map<Descriptor, JsonType> KNOWN = new ConcurrentHashMap<>();
 

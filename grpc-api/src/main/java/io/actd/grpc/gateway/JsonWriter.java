@@ -16,7 +16,7 @@ final class JsonWriter {
     private static final JsonFactory FACTORY =
             new JsonFactoryBuilder().rootValueSeparator((String) null).build();
 
-    /** Room for a small answer besides its bytes: names, quotes, numbers in full. */
+    /** Initial buffer space for field names, quotes and decimal numbers. */
     private static final int ROOM_BYTES = 256;
 
     private JsonWriter() {}
@@ -68,7 +68,7 @@ final class JsonWriter {
         try (var out = generator(bytes)) {
             content.write(out);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory does not fail to be written", e);
+            throw new UncheckedIOException("failed to write JSON to an in-memory buffer", e);
         }
         return bytes.toByteArray();
     }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The gateway's paths and messages as an OpenAPI 3.0 document, made of the {@code .proto} files. */
+/** Generates an OpenAPI 3.0 document for the gateway's paths and messages from the protobuf descriptors. */
 final class OpenApi {
     private static final String SCHEMAS = "#/components/schemas/";
     private static final String STATUS = "Status";
@@ -55,7 +55,7 @@ final class OpenApi {
                         out.writeStringField("type", "apiKey");
                         out.writeStringField("in", "header");
                         out.writeStringField("name", "Authorization");
-                        out.writeStringField("description", "The token that /v3/auth/authenticate gives.");
+                        out.writeStringField("description", "The token returned by /v3/auth/authenticate.");
                     }));
         });
         out.writeArrayFieldStart("security"); // with or without a token, because auth can be off
@@ -81,13 +81,13 @@ final class OpenApi {
                     out.writeEndArray();
                     object("requestBody", () -> {
                         if (method.isClientStreaming())
-                            out.writeStringField("description", "One value after the other.");
+                            out.writeStringField("description", "A sequence of JSON values.");
                         json(() -> reference(method.getInputType()));
                     });
                     object("responses", () -> {
                         object("200", () -> answer(method));
                         object("default", () -> {
-                            out.writeStringField("description", "An error, with the code of gRPC.");
+                            out.writeStringField("description", "An error with its gRPC status code.");
                             json(() -> out.writeStringField("$ref", SCHEMAS + STATUS));
                         });
                     });
@@ -96,11 +96,11 @@ final class OpenApi {
 
     private void answer(MethodDescriptor method) throws IOException {
         if (!method.isServerStreaming()) {
-            out.writeStringField("description", "The answer.");
+            out.writeStringField("description", "A successful response.");
             json(() -> reference(method.getOutputType()));
             return;
         }
-        out.writeStringField("description", "A line for each message.");
+        out.writeStringField("description", "One line of JSON for each message.");
         json(() -> {
             out.writeStringField("type", "object");
             object("properties", () -> {
@@ -128,7 +128,7 @@ final class OpenApi {
                 object("message", () -> out.writeStringField("type", "string"));
             });
         });
-        // Each description may name further messages.
+        // Describing a message may add further messages.
         for (int described = 0; described < messages.size(); described++) {
             var message = messages.values().stream().skip(described).findFirst().orElseThrow();
             object(message.getFullName(), () -> {
@@ -161,7 +161,7 @@ final class OpenApi {
             case UINT32 -> type("integer", "int64");
             case BOOL -> out.writeStringField("type", "boolean");
             case STRING -> out.writeStringField("type", "string");
-            default -> throw new IllegalStateException(field.getFullName() + " is of a kind etcd does not use");
+            default -> throw new IllegalStateException(field.getFullName() + " has an unsupported field type");
         }
     }
 

@@ -25,18 +25,18 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads messages from the bodies of requests, up to a length. Fails with {@link RpcException}.
+ * Reads messages from request bodies, up to a size limit. Fails with {@link RpcException}.
  *
- * @param maxBytes largest message taken, as gRPC counts it
- * @param memory counts bodies that come in pieces
- * @param patience how long all pieces may take to come
+ * @param maxBytes the largest accepted message, measured in its protobuf encoding
+ * @param memory accounts for bodies that arrive in chunks
+ * @param patience how long a body may take to arrive completely
  */
 record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, Materializer materializer) {
-    /** What a client sends wrongly is no error of this server. */
+    /** Malformed client input is not a server error, so it is not logged. */
     private static final Attributes NO_LOG =
             Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
 
-    /** How many times longer a message may be in JSON: base64, names, numbers in full. */
+    /** How many times larger a message may be in JSON, because of Base64, field names and decimal numbers. */
     private static final int JSON_OVERHEAD = 4;
 
     private int maxJsonBytes() {
@@ -67,8 +67,8 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
     }
 
     /**
-     * A body that comes in pieces. After a refusal the rest is still read for a while and thrown away: else the HTTP/2 stream
-     * would be reset before its client has read the answer.
+     * Collects a chunked body. After a rejection the rest is still read and discarded, up to a limit; otherwise the
+     * HTTP/2 stream would be reset before its client has read the response.
      */
     private static final class Whole {
         private static final long MAX_DISCARDED_BYTES = 16L << 20;
@@ -85,7 +85,7 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
 
         private void add(ByteString more) {
             length += more.length();
-            if (length > maxBytes + MAX_DISCARDED_BYTES) throw new IllegalStateException("endless");
+            if (length > maxBytes + MAX_DISCARDED_BYTES) throw new IllegalStateException("request body exceeds the discard limit");
             buffer.add(more);
             refused = refused || length > maxBytes || !buffer.tryReserve(0);
             if (refused) buffer.clear();
@@ -106,8 +106,8 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
     }
 
     /**
-     * The messages of a body, value by value. A value that can not be read ends them without an error (spec wire.md §8.3). They fail if
-     * there is no memory for an incomplete value.
+     * Parses a body as a sequence of JSON values. A malformed value completes the source without an error (spec wire.md
+     * §8.3). The source fails if there is no memory for an incomplete value.
      */
     <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
         var buffered = new Buffered(
@@ -144,7 +144,10 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
             return chunk;
         }
 
-        /** The scanner takes a chunk only when it has no complete value, so what follows a value is part of the last chunk. */
+        /**
+         * The scanner pulls a chunk only when it has no complete value, so whatever follows a value is part of the last
+         * chunk.
+         */
         private ByteString remove(ByteString value) {
             memory.tryResize(Math.clamp(memory.bytes() - value.length(), 0, lastChunkBytes));
             return value;

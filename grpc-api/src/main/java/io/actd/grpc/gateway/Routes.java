@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** The method for each path (spec wire.md §1). All are called with POST. */
 final class Routes {
-    /** {@code /v3/kv/range} to {@code etcdserverpb.KV/Range}, in the order of the services. */
+    /** Maps {@code /v3/kv/range} to {@code etcdserverpb.KV/Range} and so on, ordered by service. */
     static final Map<String, String> BY_PATH = new LinkedHashMap<>();
 
     static {

@@ -15,14 +15,16 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A stream of JSON both ways, a value in each frame (spec wire.md §8.3). */
+/** A bidirectional JSON stream, with one value in each frame (spec wire.md §8.3). */
 final class WebSocket {
     private static final String BEARER = "Bearer";
     private static final String COOKIE = "token=";
 
     private WebSocket() {}
 
-    /** @param answers messages for what comes in */
+    /**
+     * @param answers maps the incoming bytes to the outgoing messages
+     */
     static HttpResponse open(
             WebSocketUpgrade socket,
             HttpRequest request,
@@ -41,7 +43,7 @@ final class WebSocket {
         return bearer ? socket.handleMessagesWith(flow, BEARER) : socket.handleMessagesWith(flow);
     }
 
-    /** Ends when the client closes, even if answers are left. */
+    /** Completes when the client closes the socket, even if responses are pending. */
     private static Flow<Message, Message, NotUsed> flow(
             Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> answers) {
         return Flow.lazyFlow(() -> {

@@ -9,7 +9,7 @@ import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 import scala.collection.immutable.List;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Access to the HTTP side: the host names it answers to, and the origins that may read its answers (spec OP-77, OP-78). */
+/** The host whitelist and the CORS policy of the HTTP endpoints (spec OP-77, OP-78). */
 final class AccessRules {
     private static final String ANY = "*";
     private static final List<HttpHeader> FOR_EVERYBODY = cors(ANY);
@@ -22,7 +22,7 @@ final class AccessRules {
         this.hosts = hosts;
     }
 
-    /** Over TLS any name is accepted, because the certificate proves more than a name. */
+    /** Over TLS any host name is accepted, because the certificate already authenticates the server. */
     boolean answersTo(HttpRequest request) {
         if (hosts.isEmpty()
                 || hosts.contains(ANY)
@@ -31,16 +31,19 @@ final class AccessRules {
         return hosts.contains(host);
     }
 
-    /** Says why: the reader may be the operator who configured the list. */
+    /** The body explains the rejection, because the reader may be the operator who configured the list. */
     static HttpResponse misdirected(HttpRequest request) {
         var host = request.getUri().host().address();
         return HttpResponses.plainText(
                 421,
-                "actd does not answer requests for the host name \"" + host + "\".\n"
+                "actd does not serve requests for the host name \"" + host + "\".\n"
                         + "It is not in --host-whitelist, which guards against DNS rebinding (CVE-2018-5702).\n");
     }
 
-    /** Adds the CORS headers for allowed origins. Other origins get an answer, too, but browsers do not let them read it. */
+    /**
+     * Adds the CORS headers for allowed origins. Other origins get a response too, but browsers do not let them read
+     * it.
+     */
     HttpResponse withCors(HttpRequest request, HttpResponse response) {
         if (origins.contains(ANY)) return with(FOR_EVERYBODY, response);
         var origin = request.getHeader("Origin").map(header -> header.value()).orElse("");

@@ -3,7 +3,7 @@ package io.actd.grpc.http;
 import java.lang.management.ManagementFactory;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /debug/vars}: memory in the words of Go's {@code expvar}, which tools read. */
+/** {@code /debug/vars}: memory statistics in the format of Go's {@code expvar}, which tools read. */
 final class DebugVarsEndpoint {
     private DebugVarsEndpoint() {}
 

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /health}: alarms, then the leader, a read and the client ports; the first that fails is the reason (spec OP-71, OP-72).
- * With {@code serializable=true} it is a liveness probe, which passes without a leader and so without client ports.
+ * {@code /health}: checks alarms, the leader, a read and the client ports, and reports the first failure as the reason
+ * (spec OP-71, OP-72). With {@code serializable=true} it is a liveness probe, which passes without a leader and
+ * therefore without client ports.
  */
 final class HealthEndpoint {
     static final String NOT_SERVING = "not accepting client connections";
@@ -63,7 +64,9 @@ final class HealthEndpoint {
         return body(reason);
     }
 
-    /** @param reason empty if all is well */
+    /**
+     * @param reason empty if the member is healthy
+     */
     static HttpResponse body(String reason) {
         boolean healthy = reason.isEmpty();
         var escaped = String.valueOf(JsonStringEncoder.getInstance().quoteAsString(reason));

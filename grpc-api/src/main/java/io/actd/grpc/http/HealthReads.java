@@ -9,7 +9,7 @@ import io.actd.protocol.api.RangeRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The small reads health checks make: one key that need not exist. Each gives an error text, or "" if it went well. */
+/** The reads behind health checks, of one key that need not exist. Each yields an error text, or "" on success. */
 final class HealthReads {
     private static final RangeRequest ONE_KEY = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("health"))

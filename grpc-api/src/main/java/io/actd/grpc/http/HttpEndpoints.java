@@ -35,8 +35,9 @@ public final class HttpEndpoints {
     private final boolean certificatesAreUsers;
 
     /**
-     * @param gateway null if there is none
-     * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is false
+     * @param gateway null if the gateway is disabled
+     * @param serving whether all client ports accept connections; the member is neither healthy nor ready while it is
+     *     false
      */
     public HttpEndpoints(
             ReadApi member,
@@ -58,12 +59,12 @@ public final class HttpEndpoints {
         this.metricsPage = new MetricsEndpoint(metrics);
     }
 
-    /** The answer of {@code /health} and the probes while there is no member yet. */
+    /** Returns the response of {@code /health} and the probes while the member is starting. */
     public static HttpResponse starting(String reason) {
         return HealthEndpoint.body(reason);
     }
 
-    /** Never fails for what a client sent. */
+    /** Serves a request. Invalid requests get an error response; they never fail the stage. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         if (!access.answersTo(request)) return now(request, AccessRules.misdirected(request));
         if (isMistaken(request)) return now(request, HttpResponses.plainText(400, MISTAKEN));
@@ -73,7 +74,10 @@ public final class HttpEndpoints {
         return answer(request).thenApply(response -> access.withCors(request, response));
     }
 
-    /** Whether the client may expect that its certificate makes it a user, as it does over gRPC (spec wire.md §8.6). */
+    /**
+     * Whether a gateway client may wrongly expect its certificate to authenticate it, as it does over gRPC (spec
+     * wire.md §8.6).
+     */
     private boolean isMistaken(HttpRequest request) {
         if (gateway == null || !certificatesAreUsers || !member.state().auth().enabled()) return false;
         return RequestTarget.of(request).path().startsWith("/v3/")

@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Makes the answers the pages have in common. */
+/** Builds the responses that the HTTP endpoints have in common. */
 final class HttpResponses {
     static final ContentType JSON_UTF8 = type("application", "json", "charset", "utf-8");
 
@@ -22,7 +22,7 @@ final class HttpResponses {
 
     private HttpResponses() {}
 
-    /** Written as given: pekko-http writes charsets in capitals, and some clients compare. */
+    /** Rendered verbatim, because pekko-http writes charsets in upper case and some clients compare the string. */
     static ContentType type(String main, String sub, String... parameters) {
         Map<String, String> named = new LinkedHashMap<>();
         for (int i = 0; i < parameters.length; i += 2) named.put(parameters[i], parameters[i + 1]);
@@ -60,7 +60,7 @@ final class HttpResponses {
                 .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
     }
 
-    /** A redirect; a person who reads the page gets a link, too. */
+    /** A temporary redirect; with {@code reader}, the body has an HTML link. */
     static HttpResponse moved(String location, boolean reader) {
         var moved = HttpResponse.create()
                 .withStatus(StatusCodes.TEMPORARY_REDIRECT)
@@ -70,7 +70,7 @@ final class HttpResponses {
                 : moved;
     }
 
-    /** In HTML, with the names that Go uses. */
+    /** Escapes HTML with the entities that Go uses. */
     private static String escaped(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -55,7 +55,7 @@ final class MetricsEndpoint {
         try (var gzip = new GZIPOutputStream(sink)) {
             gzip.write(bytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory does not fail to be written", e);
+            throw new UncheckedIOException("failed to compress metrics in memory", e);
         }
         return sink.toByteArray();
     }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /livez} and {@code /readyz}, whole or a single check. All checks run, even if one fails (spec OP-73). Without a leader
+ * {@code /livez} and {@code /readyz}, with all checks or a single one. All checks run, even if one fails (spec OP-73). Without a leader
  * {@code /readyz} takes as long as a linearizable read may wait (spec OP-74). While a client port is closed, every
  * page of {@code /readyz} fails, whichever checks it includes.
  */
@@ -80,7 +80,7 @@ final class ProbeEndpoints {
         return results;
     }
 
-    /** {@code /readyz} has all checks, {@code /readyz/NAME} one; null if there is no such page. */
+    /** {@code /readyz} has all checks, {@code /readyz/NAME} one; null if there is no such path. */
     private @Nullable Map<String, Supplier<CompletionStage<String>>> checks(String path) {
         var parts = path.substring(1).split("/", -1);
         var probe = probes.get(parts[0]);

@@ -55,7 +55,7 @@ record RequestTarget(String path, String query) {
         try {
             return new URI(null, null, path, null).toASCIIString();
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("a path is one", e);
+            throw new IllegalStateException("failed to encode redirect path", e);
         }
     }
 }

@@ -14,11 +14,14 @@ import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the connections of each address, and tells the operator whenever a client meets a limit. Thread-safe. */
+/**
+ * Limits the connections of each address, and counts and logs every case in which a client exceeds a limit.
+ * Thread-safe.
+ */
 public final class ClientLimits {
     private static final Logger log = LoggerFactory.getLogger(ClientLimits.class);
 
-    /** The last line in the log about a limit. */
+    /** The most recent log message about a limit. */
     private record Logged(Object client, long nanos) {}
 
     private static final long SILENT_NANOS = 1_000_000_000L;
@@ -29,13 +32,15 @@ public final class ClientLimits {
     private final int mostConnections;
     private final ApiMetrics metrics;
 
-    /** @param mostConnections of one address; 0: any number */
+    /**
+     * @param mostConnections per address; 0 for no limit
+     */
     public ClientLimits(int mostConnections, ApiMetrics metrics) {
         this.mostConnections = mostConnections == 0 ? Integer.MAX_VALUE : mostConnections;
         this.metrics = metrics;
     }
 
-    /** Counts a new connection; false if its address has too many. After true, {@link #left} must follow. */
+    /** Registers a new connection. Returns false if its address has too many; after true, {@link #left} must follow. */
     public boolean enters(InetSocketAddress client) {
         int now = connections.merge(client.getAddress(), 1, Integer::sum);
         if (now <= mostConnections) return true;
@@ -44,13 +49,14 @@ public final class ClientLimits {
         return false;
     }
 
+    /** Unregisters a connection that {@link #enters} has accepted. */
     public void left(InetSocketAddress client) {
         connections.computeIfPresent(client.getAddress(), (address, open) -> open == 1 ? null : open - 1);
     }
 
-    /** Logs a failed TLS handshake, but at most ten in a second. */
+    /** Logs a failed TLS handshake, at most ten per second. */
     public void handshakeFailed(SocketAddress client, Throwable cause) {
-        // Netty's message for plaintext has all bytes received, which may include a password.
+        // Netty's message for plaintext contains all received bytes, which may include a password.
         var reason = cause instanceof NotSslRecordException
                 ? "first record does not look like a TLS handshake"
                 : Objects.toString(cause.getMessage(), "EOF");
@@ -62,10 +68,10 @@ public final class ClientLimits {
     }
 
     /**
-     * Counts each case. A client that meets the same limit again within a second gets no further line in the log, which it could
-     * fill otherwise.
+     * Counts and logs an exceeded limit. Repeats by the same client within a second are not logged, so that it cannot
+     * flood the log.
      *
-     * @param client its address, as the log shows it
+     * @param client its address, as shown in the log
      */
     public void met(Limit limit, Object client) {
         metrics.limited(limit);

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
  * streams. One connection may use half of the total, or more for a single large call. Thread-safe.
  */
 public final class OpenCallBudget {
-    /** Heap that an open stream takes apart from its messages. */
+    /** Heap that an open stream uses apart from its messages. */
     public static final long STREAM_BYTES = 12 << 10;
 
     private final MemoryBudgets.Share total;
@@ -23,19 +23,22 @@ public final class OpenCallBudget {
     private final Map<Object, Long> bytesByConnection = new HashMap<>();
     private final Set<Object> withKeepAlive = new HashSet<>();
 
+    /**
+     * @param limits counts and logs rejected calls
+     */
     public OpenCallBudget(MemoryBudgets.Share total, ClientLimits limits) {
         this.total = total;
         this.limits = limits;
     }
 
-    /** An empty reservation for a call of this connection. The caller must close it. */
+    /** Returns an empty reservation for a call. It must be closed. */
     public Reservation open(Caller caller) {
         return new Reservation(caller, false);
     }
 
     /**
-     * As {@link #open}, for a LeaseKeepAlive stream. One such stream of each connection is free, so that other clients' waiters
-     * cannot make a lease expire.
+     * As {@link #open}, for a LeaseKeepAlive stream. One such stream per connection is exempt, so that other clients'
+     * waiters cannot make a lease expire.
      */
     public synchronized Reservation openKeepAlive(Caller caller) {
         return new Reservation(caller, withKeepAlive.add(caller.connection()));

@@ -3,24 +3,28 @@ package io.actd.grpc.limit;
 import io.actd.persistence.environment.MemoryBudgets;
 import org.apache.pekko.util.ByteString;
 
-/** Collects the chunks of a request, and counts the heap that they take. One thread at a time. */
+/** Collects the chunks of a request, and accounts for their heap. Not thread-safe. */
 public final class RequestBuffer {
-    /** The heap that a chunk takes besides its bytes. A client chooses how small its chunks are. */
+    /** The heap overhead of a chunk. It matters because the client chooses how small its chunks are. */
     private static final int CHUNK_BYTES = 64;
 
     private final MemoryBudgets.Reservation memory;
     private ByteString bytes = ByteString.emptyByteString();
     private int chunks;
 
+    /**
+     * @param memory the budget that {@link #tryReserve} charges
+     */
     public RequestBuffer(MemoryBudgets.Share memory) {
         this.memory = memory.reserve();
     }
 
+    /** Returns the buffered bytes without removing them. */
     public ByteString bytes() {
         return bytes;
     }
 
-    /** Call {@link #tryReserve} before the bytes are left waiting. */
+    /** Appends a chunk. Call {@link #tryReserve} before leaving bytes in the buffer. */
     public void add(ByteString chunk) {
         bytes = bytes.concat(chunk);
         chunks++;
@@ -30,7 +34,7 @@ public final class RequestBuffer {
     public ByteString take(int length) {
         var first = bytes.take(length).compact();
         bytes = bytes.drop(length);
-        // A short rest must not keep the array of a long message alive.
+        // A short remainder must not keep the array of a long message alive.
         if (bytes.length() < length) {
             bytes = bytes.compact();
             chunks = bytes.isEmpty() ? 0 : 1;
@@ -38,7 +42,7 @@ public final class RequestBuffer {
         return first;
     }
 
-    /** Holds memory for what is here now, and for {@code moreBytes}. False if there is not enough. */
+    /** Reserves memory for the buffered bytes plus {@code moreBytes}. Returns false if there is not enough. */
     public boolean tryReserve(long moreBytes) {
         return memory.tryResize(bytes.length() + (long) chunks * CHUNK_BYTES + moreBytes);
     }

@@ -3,7 +3,7 @@ package io.actd.grpc.metrics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the measurements of the API layer (spec operations.md §8), and gives the text of {@code /metrics}. Thread-safe and
+ * Receives the measurements of the API layer (spec operations.md §8), and renders {@code /metrics}. Thread-safe and
  * cheap.
  */
 public interface ApiMetrics {
@@ -23,6 +23,7 @@ public interface ApiMetrics {
             this.label = label;
         }
 
+        /** Returns the value of the {@code grpc_type} label. */
         public String label() {
             return label;
         }
@@ -32,24 +33,31 @@ public interface ApiMetrics {
     interface Rpc {
         Rpc NONE = new Rpc() {};
 
-        /** A call began. Returns a mark that {@link #handled} gets back: a time, or 0 if calls are not timed. */
+        /**
+         * Records the start of a call. Returns the value to pass to {@link #handled}: a timestamp, or 0 if calls are
+         * not timed.
+         */
         default long started() {
             return 0;
         }
 
-        /** @param code gRPC status code, 0 to 16 */
+        /**
+         * Records the completion of a call.
+         *
+         * @param code the gRPC status code, 0 to 16
+         */
         default void handled(int code, long mark) {}
 
-        /** A message came in. */
+        /** Records a request message of this protobuf size. */
         default void received(int bytes) {}
 
-        /** A message went out. */
+        /** Records a response message of this protobuf size. */
         default void sent(int bytes) {}
 
         /**
-         * Traces a unary call that began just now; null if this call is not traced.
+         * Starts the trace of a unary call. Returns null if this call is not traced.
          *
-         * @param parent {@code traceparent} of the client (W3C Trace Context), null if it sent none
+         * @param parent the client's {@code traceparent} (W3C Trace Context); null if it sent none
          */
         default @Nullable Trace trace(@Nullable String parent) {
             return null;
@@ -61,31 +69,43 @@ public interface ApiMetrics {
         /** The call has proposed a command with this request id. */
         void proposed(long requestId);
 
-        /** @param code gRPC status code, 0 to 16; called once, after everything else */
+        /**
+         * Finishes the trace. Called once, after everything else.
+         *
+         * @param code the gRPC status code, 0 to 16
+         */
         void ended(int code);
     }
 
-    /** Counters of a method; asked for once per method at start (spec OP-80). */
+    /** Returns the counters of a method. Called once per method at startup (spec OP-80). */
     default Rpc rpc(String service, String method, Kind kind) {
         return Rpc.NONE;
     }
 
-    /** @param clientApiVersion as the client sent it (spec MD-3), null if it did not */
+    /**
+     * Counts a client request.
+     *
+     * @param clientApiVersion as the client sent it (spec MD-3); null if absent
+     */
     default void clientRequest(boolean stream, @Nullable String clientApiVersion) {}
 
-    /** A range was read, by itself or in a transaction that only reads; waiting not included. */
+    /** Records the duration of a Range or a read-only Txn, excluding the wait for the read index. */
     default void ranged(boolean success, long nanos) {}
 
-    /** The store was hashed, whole or up to a revision. */
+    /** Records the duration of a Hash or, with {@code upToRevision}, a HashKV. */
     default void hashed(boolean upToRevision, long nanos) {}
 
-    /** A {@code /health} was answered. */
+    /** Counts a {@code /health} response. */
     default void healthServed(boolean healthy) {}
 
-    /** @param type {@code livez} or {@code readyz} */
+    /**
+     * Records the result of one check of a probe.
+     *
+     * @param type {@code livez} or {@code readyz}
+     */
     default void probed(String type, String check, boolean success) {}
 
-    /** A client met a limit. */
+    /** Counts a client that exceeded a limit. */
     default void limited(Limit limit) {}
 
     /** The exposition formats of Prometheus. */

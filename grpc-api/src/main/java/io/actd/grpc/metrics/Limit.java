@@ -1,25 +1,25 @@
 package io.actd.grpc.metrics;
 
-/** Limits on a port that anybody may reach. */
+/** The limits that protect a port which untrusted clients can reach. */
 public enum Limit {
     /** Connections of one address. */
-    CONNECTIONS("a connection was refused: its address has too many"),
+    CONNECTIONS("rejected a connection: too many connections from this address"),
     /** Open calls of one connection. */
-    CALLS("a call was refused: its connection has too many"),
-    /** Resets, pings and continuations a second ({@code idle-frames-per-second}). */
-    FRAMES("a connection was ended: it sent too many frames that do nothing"),
-    /** A connection without a sign of life. */
-    IDLE("a connection was ended: it was idle"),
+    CALLS("rejected a call: too many concurrent calls on this connection"),
+    /** Resets, pings and other frames without a request, per second ({@code idle-frames-per-second}). */
+    FRAMES("closed a connection: too many frames without a request"),
+    /** A connection without traffic, or one that does not acknowledge pings. */
+    IDLE("closed a connection: idle or keepalive timeout"),
     /** Metadata of a call. */
-    METADATA("a call was refused: its metadata are wrong or too long"),
-    /** A request that does not come to its end, or for which there is no room. */
-    BODY("a call was refused: its request did not arrive"),
+    METADATA("rejected a call: malformed or oversized metadata"),
+    /** A request that does not arrive completely in time. */
+    BODY("rejected a call: timed out reading the request"),
     /** Memory of lock and election waiters, Observe streams and LeaseKeepAlive streams. */
     OPEN_CALLS("rejected a call: lock waiters, election observers and keep-alive streams use too much memory"),
-    /** Bytes that wait in all connections together. */
-    MEMORY("a call was ended: too many bytes wait in the connections"),
+    /** Bytes buffered in all connections together. */
+    MEMORY("aborted a call: connection buffers use too much memory"),
     /** Memory for watches and watch streams. */
-    WATCHES("a watch was refused: its connection or all connections together have too many");
+    WATCHES("rejected a watch: too many watches on this connection or member");
 
     private final String message;
 
@@ -27,7 +27,7 @@ public enum Limit {
         this.message = message;
     }
 
-    /** For the log. */
+    /** Returns the message that is logged when a client exceeds the limit. */
     public String message() {
         return message;
     }

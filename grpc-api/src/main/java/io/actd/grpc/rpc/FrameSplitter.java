@@ -18,14 +18,14 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a request body into messages and lets only sound ones through, each as one uncompressed frame.
+ * Splits a request body into messages and emits only valid ones, each as one uncompressed frame.
  *
- * <p>pekko-grpc's own decoder believes any announced length and inflates without limit; this stage protects it from both. A bad
- * frame fails the outlet with {@link RpcException}. After that, and after downstream has cancelled, the body is still read for a
- * while and thrown away, because some clients read no answer until they have sent their request.
+ * <p>pekko-grpc's decoder trusts any declared length and decompresses without limit; this stage protects it from both.
+ * An invalid frame fails the outlet with {@link RpcException}. After that, and after downstream has cancelled, the body
+ * is still read and discarded up to a limit, because some clients read no response until they have sent their request.
  */
 public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteString>> {
-    /** How much of a refused body is still taken before the stream is reset after all. */
+    /** How much of a rejected body is discarded before the stream is reset. */
     private static final long MAX_DISCARDED_BYTES = 16L << 20;
 
     private final Inlet<ByteString> in = Inlet.create("FrameSplitter.in");
@@ -39,10 +39,11 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
 
     /**
      * @param encoding {@code identity} or {@code gzip}
-     * @param maxBytes largest message, as sent and inflated
+     * @param maxBytes the largest message, both compressed and uncompressed
      * @param maxMessages 1 for a unary call
-     * @param bodies what requests may hold that have not come whole
-     * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a {@link TimeoutException}
+     * @param bodies the memory budget for incomplete requests
+     * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a
+     *     {@link TimeoutException}
      */
     public FrameSplitter(
             String encoding, int maxBytes, long maxMessages, MemoryBudgets.Share bodies, Duration timeout) {
@@ -73,7 +74,7 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
         private boolean refused;
         private long discarded;
 
-        /** A unary request is kept until the client has said that there is no more. */
+        /** A unary request stays in memory until the client half-closes. */
         private long deliveredBytes;
 
         Logic() {

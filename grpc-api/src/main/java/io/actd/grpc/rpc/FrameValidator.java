@@ -17,6 +17,7 @@ import org.apache.pekko.util.ByteString;
  * <p>Reading fails with {@link RpcException}, with the texts that Go clients know.
  */
 public final class FrameValidator {
+    /** The compression flag and the message length. */
     public static final int PREFIX_BYTES = 5;
 
     private FrameValidator() {}
@@ -37,7 +38,7 @@ public final class FrameValidator {
         return ByteString.fromArrayUnsafe(withPrefix(plain.length, plain));
     }
 
-    /** The length a prefix announces, checked against the limit before any of it is waited for. */
+    /** Returns the length that the prefix declares, checked against the limit before the message is awaited. */
     static long checkedLength(ByteString frame, int maxBytes) {
         long length =
                 Integer.toUnsignedLong(Ints.fromBytes(frame.apply(1), frame.apply(2), frame.apply(3), frame.apply(4)));
@@ -61,7 +62,7 @@ public final class FrameValidator {
         return true;
     }
 
-    /** Inflates no further than the limit, so a small message can not become a large one. */
+    /** Stops decompressing at the limit, so that a small message cannot expand into a large one. */
     private static byte[] gunzip(byte[] bytes, int offset, int length, int maxBytes) {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes, offset, length))) {
             byte[] plain = in.readNBytes(maxBytes + 1);

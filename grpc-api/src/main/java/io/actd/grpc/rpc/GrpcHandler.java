@@ -62,8 +62,8 @@ public final class GrpcHandler {
             reflection;
 
     /**
-     * @param maxBytes largest message taken
-     * @param patience for a message to arrive completely
+     * @param maxBytes the largest accepted message
+     * @param patience how long a message may take to arrive completely
      */
     public GrpcHandler(
             MethodTable methods,
@@ -109,7 +109,7 @@ public final class GrpcHandler {
         return service != null && service.containsKey(segment(request.uri().path(), 1));
     }
 
-    /** Never throws; the stage never fails. */
+    /** Serves a gRPC request. Never throws, and the stage never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         var path = request.uri().path();
         var serviceName = segment(path, 0);
@@ -155,7 +155,10 @@ public final class GrpcHandler {
         return marshalling.marshalStream(method, chain.serve(method, requests, headers.caller()));
     }
 
-    /** The handler gets checked frames and none of the client's headers. It would log other failures than its own as errors. */
+    /**
+     * The reflection handler gets validated frames and none of the client's headers. Failures are converted, because it
+     * logs foreign exception types as errors.
+     */
     private CompletionStage<HttpResponse> reflect(HttpRequest request) {
         var frames = frames(request, GrpcHeaders.of(request).encoding(), MAX_REFLECTION_REQUEST_BYTES, Long.MAX_VALUE)
                 .mapError(RpcException.class, e -> new GrpcServiceException(Marshalling.status(e)));
@@ -183,8 +186,7 @@ public final class GrpcHandler {
         if (request.entity() instanceof HttpEntity.Strict strict) {
             if (encoding.equals(GrpcHeaders.IDENTITY))
                 return CompletableFuture.completedFuture(FrameValidator.single(strict.data(), encoding, maxBytes));
-            // A few bytes can take milliseconds to inflate, for which the event loop must not keep other connections
-            // waiting.
+            // A few bytes can take milliseconds to decompress, which must not block the event loop.
             var held = reserve(
                     request, MemoryBudgets.Budget.REQUESTS, strict.data().length());
             return CompletableFuture.supplyAsync(

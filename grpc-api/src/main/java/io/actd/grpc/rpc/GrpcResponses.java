@@ -21,6 +21,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The gRPC responses that pekko-grpc cannot marshal: errors before a handler runs, and messages that are encoded in parts. */
 public final class GrpcResponses {
+    /** {@code application/grpc}, without a suffix. */
     public static final ContentType GRPC =
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
@@ -29,12 +30,12 @@ public final class GrpcResponses {
 
     private GrpcResponses() {}
 
-    /** Frames, or parts of frames. */
+    /** A response of frames, or parts of frames. */
     static HttpResponse inParts(Source<ByteString, NotUsed> parts) {
         return parts(parts.map(bytes -> new HttpEntity.Chunk(bytes, "")));
     }
 
-    /** Any parts between the headers and the final status, which tells why the stream ended. */
+    /** A response of these chunks, followed by trailers with the final status. */
     private static HttpResponse parts(Source<ChunkStreamPart, NotUsed> parts) {
         Source<ChunkStreamPart, Object> all = parts.concatLazy(Source.single(GOOD_END))
                 .recover(new PFBuilder<Throwable, ChunkStreamPart>()
@@ -51,7 +52,7 @@ public final class GrpcResponses {
                 org.apache.pekko.http.javadsl.model.HttpEntity.ChunkStreamPart.createLast("", headers(status));
     }
 
-    /** A status without a message: headers that end the stream. */
+    /** Returns a trailers-only response with this status. */
     public static HttpResponse failed(GrpcStatus status) {
         return HttpResponse.create()
                 .addHeaders(headers(status))
@@ -65,7 +66,10 @@ public final class GrpcResponses {
                 : List.of(code, RawHeader.create("grpc-message", percentEncoded(status.message())));
     }
 
-    /** Printable ASCII but the percent sign goes as it is, any other byte of the UTF-8 form as {@code %XX}. */
+    /**
+     * Encodes a {@code grpc-message}: printable ASCII except the percent sign is kept, and any other UTF-8 byte becomes
+     * {@code %XX}.
+     */
     public static String percentEncoded(String message) {
         // The round trip replaces unpaired surrogates, which the escaper rejects.
         return PERCENT_ENCODER.escape(StandardCharsets.UTF_8

@@ -74,7 +74,7 @@ import java.util.stream.Collectors;
 
 /** {@code etcdserverpb.Auth} (spec auth.md). Changes go through the log; reads do not. */
 public final class AuthService implements Auth {
-    /** The rights of {@code root}, whatever it was granted (spec A-12). */
+    /** The permission of the {@code root} role, regardless of what it was granted (spec A-12). */
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(ByteString.copyFrom(new byte[1]))
@@ -83,7 +83,7 @@ public final class AuthService implements Auth {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int TOKEN_LETTERS = 16;
 
-    /** How often a login begins anew because users were changed while its password was checked. */
+    /** Bounds the retries of a login during whose password check the auth store changed. */
     private static final int LOGIN_ATTEMPTS = 5;
 
     private static final int NEW_CLUSTER_LOOKS = 100;
@@ -97,6 +97,9 @@ public final class AuthService implements Auth {
     private final TokenProvider tokens;
     private final SecureRandom random = new SecureRandom();
 
+    /**
+     * @param config selects the token type and the bcrypt cost
+     */
     public AuthService(
             ReadApi member, ProposalApi proposals, Proposer proposer, AccessControl access, AuthConfig config) {
         this.member = member;
@@ -226,8 +229,8 @@ public final class AuthService implements Auth {
     }
 
     /**
-     * Proposes a change. A new cluster needs a moment to find out whether all its members know users, so this looks again for a
-     * while.
+     * Proposes a change. A new cluster needs a moment to decide its cluster version, and thus whether it supports auth,
+     * so this polls for a while.
      */
     private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command, int looks) {
         var members = member.state().members();
@@ -241,7 +244,7 @@ public final class AuthService implements Auth {
         proposer.propose(request.build(), call);
     }
 
-    /** Spec A-6. Only a hash is replicated, and only those who may add users make this member hash. */
+    /** Spec A-6. Only the hash is replicated, and only callers that may add users can make this member compute one. */
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserAddResponse> userAdd(AuthUserAddRequest request) {
@@ -256,7 +259,7 @@ public final class AuthService implements Auth {
         return call.response();
     }
 
-    /** Spec A-7. Without a password, the hash that came with the request is taken. */
+    /** Spec A-7. If the request has no password, its hashed password is used. */
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<AuthUserChangePasswordResponse> userChangePassword(AuthUserChangePasswordRequest request) {
@@ -309,7 +312,10 @@ public final class AuthService implements Auth {
         }));
     }
 
-    /** Gives out a token. The password was checked at that auth revision; if users have changed since, the login begins anew. */
+    /**
+     * Issues a token. The password was checked at that auth revision; if the auth store has changed since, the login is
+     * retried.
+     */
     private void welcome(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
         switch (tokens) {
             case TokenProvider.Simple simple -> remember(request, authRevision, call, attempt);

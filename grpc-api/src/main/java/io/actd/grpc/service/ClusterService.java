@@ -34,7 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * {@code etcdserverpb.Cluster} (spec cluster.md). Every answer lists the members as they are after the change, ascending by id
+ * {@code etcdserverpb.Cluster} (spec cluster.md). Every response lists the members as they are after the change, ascending by id
  * (M-1), under revision 0 (M-12).
  */
 public final class ClusterService implements Cluster {
@@ -43,7 +43,9 @@ public final class ClusterService implements Cluster {
     private final AccessControl access;
     private final InstantSource clock;
 
-    /** @param clock the time of day enters the ids of added members (spec OP-38) */
+    /**
+     * @param clock the current time is an input to the id of an added member (spec OP-38)
+     */
     public ClusterService(ReadApi member, MembershipApi membership, AccessControl access, InstantSource clock) {
         this.member = member;
         this.membership = membership;
@@ -85,7 +87,7 @@ public final class ClusterService implements Cluster {
         return call.response();
     }
 
-    /** The URLs are taken as they are (spec M-9), unless they are too long. */
+    /** The URLs are accepted unvalidated (spec M-9), unless they are too long. */
     @Override
     @Requires(ROOT)
     public CompletionStage<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request) {
@@ -133,7 +135,7 @@ public final class ClusterService implements Cluster {
         return call.response();
     }
 
-    /** Answers with the members after the change, whether it was applied here or at the leader. */
+    /** Responds with the members after the change, whether it was applied here or on the leader. */
     private static ResponseCallback then(UnaryCall call, Function<List<Member>, Message> answer) {
         return outcome -> {
             switch (outcome) {

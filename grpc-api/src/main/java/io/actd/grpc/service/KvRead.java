@@ -19,8 +19,8 @@ import io.actd.protocol.api.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Range or a read-only Txn (spec TX-17) that is ready to run. A small one is answered on the thread that releases it. A long one
- * is read on threads that may block, while its response is sent.
+ * A Range or a read-only Txn (spec TX-17) that is ready to run. A small one is served on the thread that releases it. A
+ * large one is read on threads that may block, while its response is sent.
  */
 record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call, ApiMetrics metrics)
         implements ReadTask {
@@ -118,7 +118,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
         return access.read(call.caller(), query::permitted, () -> query.read(member.state()));
     }
 
-    /** Only this is timed: the rest takes as long as the client does. */
+    /** Only opening is timed, because the rest depends on how fast the client reads. */
     private ResponseReader open() {
         long begun = System.nanoTime();
         boolean opened = false;

@@ -44,7 +44,9 @@ public final class KvService implements KV {
     private final Executor encoding;
     private final RangeStreams rangeStreams;
 
-    /** @param encoding where the key-values of write responses are read and encoded, so that the applier need not */
+    /**
+     * @param encoding reads and encodes the key-values of write responses, to keep that work off the applier
+     */
     public KvService(
             ReadApi member,
             Proposer proposer,
@@ -129,7 +131,7 @@ public final class KvService implements KV {
         return call.response();
     }
 
-    /** Spec C-3: this also holds for the refusal COMPACTED, which then waits for the compactions queued before. */
+    /** Spec C-3: a physical compaction that fails with COMPACTED also waits, for the compactions queued before it. */
     private void afterRemoval(Outcome outcome, UnaryCall call) {
         boolean waits =
                 switch (outcome) {

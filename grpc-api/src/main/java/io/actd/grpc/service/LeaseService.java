@@ -32,6 +32,9 @@ public final class LeaseService implements Lease {
     private final AccessControl access;
     private final KeepAliveStreams keepAlives;
 
+    /**
+     * @param budget limits the memory of LeaseKeepAlive streams
+     */
     public LeaseService(LeaseApi leases, Proposer proposer, AccessControl access, OpenCallBudget budget) {
         this.leases = leases;
         this.proposer = proposer;

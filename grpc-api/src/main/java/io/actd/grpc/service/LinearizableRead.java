@@ -6,8 +6,8 @@ import io.actd.grpc.call.UnaryCall;
 import io.actd.protocol.EtcdError;
 
 /**
- * Goes on with a call once everything committed before is applied here. If the leader changes meanwhile, the next one is asked,
- * once: clients repeat a range that is refused for that reason, but not a login.
+ * Continues a call once everything committed before it is applied locally. If the leader changes meanwhile, the read is
+ * retried once: clients retry a Range that fails for that reason, but not a login.
  */
 record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implements ReadTask {
     @Override

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code etcdserverpb.Maintenance}. */
 public final class MaintenanceService implements Maintenance {
-    /** {@code 3.6} or {@code 3.6.0}, to which more may be added: {@code 3.6.0-rc.1}. */
+    /** {@code 3.6} or {@code 3.6.0}, the latter with an optional suffix as in {@code 3.6.0-rc.1}. */
     private static final Pattern VERSION =
             Pattern.compile("\\d{1,4}\\.\\d{1,4}(\\.\\d+(-[0-9A-Za-z.-]*)?(\\+[0-9A-Za-z.-]*)?)?");
 
@@ -66,6 +66,9 @@ public final class MaintenanceService implements Maintenance {
     private final ApiMetrics metrics;
     private final AtomicBoolean defragmenting = new AtomicBoolean();
 
+    /**
+     * @param config provides the version and the quota that Status reports
+     */
     public MaintenanceService(
             ReadApi member,
             MembershipApi membership,
@@ -164,7 +167,7 @@ public final class MaintenanceService implements Maintenance {
         return call.response();
     }
 
-    /** Gives the space of removed rows back while other requests go on (spec MT-11). */
+    /** Reclaims the space of deleted records without blocking other requests (spec MT-11). */
     @Override
     @Requires(ROOT)
     public CompletionStage<DefragmentResponse> defragment(DefragmentRequest request) {
@@ -172,7 +175,7 @@ public final class MaintenanceService implements Maintenance {
         if (!defragmenting.compareAndSet(false, true)) {
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
-        // A compaction under way still removes rows.
+        // A running compaction is still deleting records.
         member.afterCompaction(() -> member.blockingExecutor().execute(() -> reclaimSpace(call)));
         return call.response();
     }
@@ -254,7 +257,7 @@ public final class MaintenanceService implements Maintenance {
                 .build());
     }
 
-    /** Only the leader itself does it (spec MT-12). */
+    /** Only the leader serves it (spec MT-12). */
     @Override
     @Requires(ROOT)
     public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {

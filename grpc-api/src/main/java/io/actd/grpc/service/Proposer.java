@@ -18,7 +18,7 @@ import io.actd.protocol.api.LeaseGrantRequest;
 import io.actd.protocol.api.RequestHeader;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Turns requests into replicated commands: id, quota, size, proposal. */
+/** Turns requests into replicated commands: assigns an id, checks quota and size, and proposes. */
 public final class Proposer {
     private final ReadApi member;
     private final ProposalApi proposals;
@@ -27,6 +27,9 @@ public final class Proposer {
     private final StateLimits limits;
     private final AtomicBoolean raisingAlarm = new AtomicBoolean();
 
+    /**
+     * @param maxRequestBytes the largest encoded command; larger ones fail with REQUEST_TOO_LARGE
+     */
     public Proposer(ReadApi member, ProposalApi proposals, AccessControl access, int maxRequestBytes) {
         this.member = member;
         this.proposals = proposals;
@@ -35,12 +38,15 @@ public final class Proposer {
         this.limits = new StateLimits(member);
     }
 
-    /** A command with a fresh id and nothing else yet (spec FM-41). */
+    /** Returns a command that has only a header with a new request id (spec FM-41). */
     public InternalRaftRequest.Builder command() {
         return command(AuthInfo.ANONYMOUS);
     }
 
-    /** As above. If the caller is known at once, the command names it, and {@link #propose} need not copy the command. */
+    /**
+     * As {@link #command()}, with the caller's identity if it is already known, so that {@link #propose} need not copy
+     * the command.
+     */
     InternalRaftRequest.Builder command(Caller caller) {
         var who = access.who(caller);
         return command(who == null ? AuthInfo.ANONYMOUS : who);
@@ -54,7 +60,7 @@ public final class Proposer {
         return RequestHeader.newBuilder().setUsername(who.user()).setAuthRevision(who.authRevision());
     }
 
-    /** A command that grants a lease. If the client leaves the id to the server, it is positive (spec L-1). */
+    /** Returns a command that grants a lease. A server-chosen lease id is positive (spec L-1). */
     public InternalRaftRequest leaseGrant(LeaseGrantRequest request) {
         var complete = request.toBuilder()
                 .setID(request.getID() == 0 ? freshLeaseId() : request.getID())
@@ -68,10 +74,10 @@ public final class Proposer {
     }
 
     /**
-     * Replicates a command that was checked, on behalf of the caller, whose rights are looked at when it is applied (spec O-2).
-     * While NOSPACE is in force here, commands that it stops do not get into the log: they would be refused when they are applied
-     * (spec MT-7), and would take what space is left for the logs. A member that lags still refuses until it has applied the end
-     * of the alarm.
+     * Proposes a validated command on behalf of the caller, whose permissions are checked when it is applied (spec
+     * O-2). While the NOSPACE alarm is active here, commands that it blocks are kept out of the log: they would be
+     * rejected when applied (spec MT-7), and would use up the space that is left for the logs. A lagging member keeps
+     * rejecting them until it has applied the deactivation of the alarm.
      */
     public void propose(InternalRaftRequest request, Caller caller, ResponseCallback reply) {
         if (!member.state().auth().enabled() || request.getHeader().getAuthRevision() != 0) {
@@ -84,12 +90,12 @@ public final class Proposer {
         });
     }
 
-    /** As above; the call itself is answered. */
+    /** Proposes the command and completes the call with its outcome. */
     void propose(InternalRaftRequest request, UnaryCall call) {
         propose(request, call, call);
     }
 
-    /** As above, for that call. */
+    /** Proposes the command on behalf of the call, and passes its outcome to {@code reply}. */
     void propose(InternalRaftRequest request, UnaryCall call, ResponseCallback reply) {
         call.proposed(request.getHeader().getID());
         propose(request, call.caller(), reply);
@@ -116,8 +122,9 @@ public final class Proposer {
     }
 
     /**
-     * True if there is no space for the request, in the quota or on the heap. {@code reply} then gets the refusal after the member
-     * has raised its NOSPACE alarm, so that a client that reads the refusal finds the alarm, too (spec MT-6).
+     * Rejects the request and returns true if it exceeds the quota or the heap limit. {@code reply} receives the error
+     * only after the member has raised its NOSPACE alarm, so that a client that sees the error also finds the alarm
+     * (spec MT-6).
      */
     public boolean refusedForSpace(InternalRaftRequest request, ResponseCallback reply) {
         boolean heapFull = !limits.fits(HeapCost.of(request));

@@ -4,7 +4,7 @@ import io.actd.actors.api.ReadApi;
 import io.actd.actors.api.ReadTask;
 import io.actd.protocol.EtcdError;
 
-/** A question that etcd puts into its log. If nobody leads, it ends as a write does (spec LM-1). */
+/** A read that etcd sends through its log. Without a leader it fails with the same error as a write (spec LM-1). */
 record ReplicatedRead(ReadApi member, ReadTask read) implements ReadTask {
     @Override
     public void run() {

@@ -20,12 +20,12 @@ final class StateLimits {
         this.member = member;
     }
 
-    /** Whether the applied state has room for this much more. */
+    /** Whether the applied state has capacity for this additional cost. */
     boolean fits(HeapCost cost) {
         return cost.bytes() == 0 || cost.bytes() <= freeBytes(cost);
     }
 
-    /** Reserves room for a proposal until {@link #release}. Returns the error if there is none, else null. */
+    /** Reserves capacity for a proposal until {@link #release}. Returns the error if there is none, otherwise null. */
     @Nullable
     EtcdError reserve(HeapCost cost) {
         if (!fits(cost)) return cost.budget() == Budget.STATE ? EtcdError.NO_SPACE : EtcdError.AUTH_STORE_FULL;

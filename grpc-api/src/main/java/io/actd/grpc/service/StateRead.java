@@ -7,9 +7,9 @@ import io.actd.protocol.Outcome;
 import java.util.function.Supplier;
 
 /**
- * A read of the applied state whose outcome answers a call.
+ * A read of the applied state whose outcome completes a call.
  *
- * @param timed told how long the read took
+ * @param timed receives the duration of the read
  */
 record StateRead(UnaryCall call, Supplier<Outcome> read, Timed timed) implements ReadTask, Runnable {
     /** Receives the time that a read took. */

@@ -22,13 +22,16 @@ public final class KeepAliveStreams {
     private final AccessControl access;
     private final OpenCallBudget budget;
 
+    /**
+     * @param budget limits the memory of open streams
+     */
     public KeepAliveStreams(LeaseApi leases, AccessControl access, OpenCallBudget budget) {
         this.leases = leases;
         this.access = access;
         this.budget = budget;
     }
 
-    /** The request, as soon as this member knows the caller. */
+    /** Completes with the request once this member can validate the caller's token. */
     private <Q> CompletionStage<Q> onceKnown(Caller caller, Q request) {
         var known = new CompletableFuture<Q>();
         access.onceKnown(
@@ -36,7 +39,10 @@ public final class KeepAliveStreams {
         return known;
     }
 
-    /** One answer per request, in order, one at a time (spec L-10); the client's half-close ends the stream (L-15). */
+    /**
+     * Returns one response per request, in order, one at a time (spec L-10). The client's half-close completes the
+     * stream (L-15).
+     */
     public Source<LeaseKeepAliveResponse, NotUsed> open(Source<LeaseKeepAliveRequest, NotUsed> in, Caller caller) {
         return in.statefulMap(
                         () -> new KeepAliveStream(budget.openKeepAlive(caller), CompletableFuture.completedStage(null)),

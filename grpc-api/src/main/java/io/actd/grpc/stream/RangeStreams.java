@@ -22,13 +22,16 @@ public final class RangeStreams {
     private final AccessControl access;
     private final int maxRequestBytes;
 
+    /**
+     * @param maxRequestBytes also the target size of a chunk (spec RS-6)
+     */
     public RangeStreams(ReadApi member, AccessControl access, int maxRequestBytes) {
         this.member = member;
         this.access = access;
         this.maxRequestBytes = maxRequestBytes;
     }
 
-    /** The range in pages, which are read as fast as the client takes them. */
+    /** Returns the range in pages, which are read from the store as fast as the client consumes them. */
     public Source<RangeStreamResponse, NotUsed> open(RangeRequest request, Caller caller) {
         var refusal = streamRefusal(request);
         if (refusal != null) return Source.failed(new RpcException(refusal));
@@ -81,7 +84,7 @@ public final class RangeStreams {
         var refusal = access.refusal(caller, checks -> checks.checkRead(request));
         if (refusal != null) return Source.failed(new RpcException(refusal));
         var lists = member.listExecutor();
-        // Order by key is what pages come in; a target without an order would sort within each page.
+        // Pages come in key order; a sort target without an order would sort within each page.
         var byKey = request.toBuilder().clearSortOrder().clearSortTarget().build();
         var replies = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
         return IncrementalResponse.of(

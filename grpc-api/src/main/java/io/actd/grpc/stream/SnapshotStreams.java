@@ -21,23 +21,25 @@ import org.apache.pekko.stream.BackpressureTimeoutException;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The store as a file of etcd's, sent while it is read (spec MT-13). It holds everything applied before the call. Writes,
- * Raft and other reads do not wait for it: it reads one flushed state on the threads for long reads.
+ * Streams the store as an etcd snapshot file (spec MT-13). The snapshot contains everything applied before the call. It
+ * does not block writes, Raft or other reads: it reads one flushed state on the blocking executor.
  */
 public final class SnapshotStreams {
-    /** Read in one task, or threads would change hands too often. */
+    /** Chunks read per task, to limit thread handoffs. */
     private static final int PARTS = 8;
 
-    /** Parts, their messages, and the page of rows that is being written. */
+    /** Covers the chunks, their messages, and the page of records that is being written. */
     private static final long HELD_BYTES = 1 << 20;
 
-    /** How long a client may take nothing before the call ends, because the store must keep old rows meanwhile. */
+    /**
+     * How long a client may read nothing before the call fails, because the store must retain old records meanwhile.
+     */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** Closes the snapshots of calls that the HTTP layer forgets when their connection ends. */
+    /** Closes the snapshots of calls that the HTTP layer abandons when their connection closes. */
     private static final Cleaner FORGOTTEN = Cleaner.create();
 
-    /** A snapshot on its way. */
+    /** A snapshot that is being sent. */
     private static final class Sending {
         private final BoltSnapshot image;
         private final String version;
@@ -74,6 +76,10 @@ public final class SnapshotStreams {
 
     private SnapshotStreams() {}
 
+    /**
+     * Returns the chunks of a new snapshot. The source fails with TOO_MANY_REQUESTS if {@code memory} is exhausted, and
+     * with DEADLINE_EXCEEDED if the client reads nothing for a minute.
+     */
     public static Source<SnapshotResponse, NotUsed> of(ReadApi member, MemoryBudgets.Share memory) {
         var reads = member.blockingExecutor();
         return Source.unfoldResourceAsync(

@@ -35,14 +35,14 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins one Watch RPC to its stream actor: requests go in, a bounded number unacknowledged; answers come out, one
- * batch at a time, so the actor learns how fast the client reads (spec W-32).
+ * Connects one Watch RPC to its stream actor. Requests go in, with a bounded number unacknowledged. Responses come out
+ * one batch at a time, so the actor learns how fast the client reads (spec W-32).
  *
- * <p>The stream and each watch are charged to the {@link WatchBudget} of the connection, a watch from the arrival of its request
- * until it ends.
+ * <p>The stream and each watch are charged to the {@link WatchBudget} of the connection, a watch from the arrival of
+ * its request until it is cancelled.
  *
- * <p>The client's half-close ends nothing (spec W-34). However the RPC ends, the actor is told {@link
- * WatchStream.Closed} once, even if it was made only afterwards.
+ * <p>The client's half-close does not close the stream (spec W-34). However the RPC terminates, the actor receives
+ * {@link WatchStream.Closed} once, even if it is created only afterwards.
  */
 final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse>> {
     private static final int MAX_UNACKNOWLEDGED = 16;
@@ -119,7 +119,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
-        /** A request waits until this member knows its caller. */
+        /** True while a request waits until this member can validate the caller's token. */
         private boolean identifying;
         /** The rest of the batch; null between batches. */
         private @Nullable Queue<WatchResponse> batch;
@@ -221,7 +221,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         }
 
         private void deliver(WatchStream.Request request) {
-            if (stream == null) return; // nothing is pulled before the stream actor is there
+            if (stream == null) return; // nothing is pulled before the stream actor exists
             identifying = false;
             unacknowledged++;
             stream.tell(request);

@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * Divides the memory for watches among connections. Thread-safe.
  *
- * <p>A connection may hold twice as much as it leaves free for the others, so none can take everything. The last eighth is kept
- * for connections that hold little.
+ * <p>A connection may hold twice as much as it leaves free for the other connections, so none can take everything. The
+ * last eighth is reserved for connections that hold little.
  */
 final class WatchBudget {
     private static final long LITTLE_BYTES = 64 << 10;
@@ -30,7 +30,7 @@ final class WatchBudget {
             this.connection = connection;
         }
 
-        /** False, and nothing is taken, if that would exceed a limit. */
+        /** Returns false, and reserves nothing, if the bytes would exceed a limit. */
         boolean tryTake(long bytes) {
             synchronized (WatchBudget.this) {
                 long held = heldByConnection.getOrDefault(connection, 0L) + bytes;

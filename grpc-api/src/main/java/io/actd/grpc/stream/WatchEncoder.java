@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Hands large watch responses to their connections in parts of {@link #PART_BYTES}. Thread-safe.
  *
  * <p>A client that stops reading a {@link StoredResponse} holds one part, even in the middle of a large value: the encoded event
- * is only softly reachable, and is read again if the garbage collector has taken it. Streams that send the same event at the same
+ * is only softly reachable, and is read again if the garbage collector has cleared it. Streams that send the same event at the same
  * time share its encoding.
  */
 final class WatchEncoder {
@@ -54,12 +54,12 @@ final class WatchEncoder {
     private final class Cursor {
         private final StoredResponse response;
         private final StreamEncoding encoding;
-        /** What goes before the next slice. */
+        /** The bytes that precede the next chunk. */
         private ByteString prefix;
 
         private int position;
         private int nextPosition;
-        /** The encoding of the slice at {@link #position}, and how much of it is sent. */
+        /** The encoding of the chunk at {@link #position}, and how much of it is sent. */
         private SoftReference<byte[]> encoded = new SoftReference<>(null);
 
         private int offset;
@@ -89,7 +89,7 @@ final class WatchEncoder {
             return position == StoredResponse.END ? part.concat(encoding.end()) : part;
         }
 
-        /** Null if the slice has no event: then it is skipped. The last slice always has one. */
+        /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */
         private byte @Nullable [] read() {
             StoredResponse.Chunk slice;
             try {

@@ -42,7 +42,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     /** The bytes that Netty's decoders buffer for an incomplete header block or frame. */
     private final MemoryBudgets.Reservation undecoded;
 
-    /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never costs the connection. */
+    /** A decoder may buffer this much without being counted, so that an ordinary HTTP/2 frame never closes the connection. */
     int uncountedBytes = 32 << 10;
 
     private HttpRequest template;

@@ -43,10 +43,10 @@ import org.apache.pekko.stream.SystemMaterializer;
 
 /** A listening socket with its connections and threads. It closes with the actor system at the latest. Thread-safe. */
 public final class ClientPort {
-    /** Event loops and TLS handshakes each get half of the processors, so neither can take them all from Raft. */
+    /** Event loops and TLS handshakes each get half of the CPUs, so neither can take them all from Raft. */
     private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
 
-    /** A user event: the connection takes no new request, and closes after its last response. */
+    /** A user event: the connection accepts no new request, and closes after its last response. */
     enum Event {
         SHUTDOWN
     }

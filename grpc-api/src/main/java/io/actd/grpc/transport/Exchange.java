@@ -68,12 +68,12 @@ abstract class Exchange {
     /** Frees the memory that the handler holds for a large strict response. */
     private Runnable release = () -> {};
 
-    /** Taken from the connection's memory for the request's metadata and stream. */
+    /** Charged to the connection's memory for the request's metadata and stream. */
     private int headBytes;
 
     private boolean streaming;
 
-    /** Taken from the connection's memory for the chunk that is being written. */
+    /** Charged to the connection's memory for the chunk that is being written. */
     private int chunkBytes;
 
     private boolean responded;
@@ -96,7 +96,7 @@ abstract class Exchange {
     /** Called when the response is written, the request is complete, or the handler stops reading it. */
     abstract void closeIfDone();
 
-    /** Tells the client that the exchange has failed, and closes it. */
+    /** Notifies the client that the exchange has failed, and closes it. */
     abstract void reset();
 
     /** The handler has completed its response. The exchange may be closed already. */
@@ -244,7 +244,7 @@ abstract class Exchange {
         if (failure == null) {
             finish(writeEnd(trailers));
         } else {
-            log.atWarn().addKeyValue("error", failure.toString()).log("a response was cut off");
+            log.atWarn().addKeyValue("error", failure.toString()).log("failed to stream response; resetting it");
             reset();
         }
     }
@@ -271,7 +271,10 @@ abstract class Exchange {
         connection.flushSoon();
     }
 
-    /** The handler counts the memory of streamed and large responses, but not forever. */
+    /**
+     * The handler accounts for the memory of streamed and large responses. If the write stalls, the connection takes
+     * that over.
+     */
     final ChannelFuture countIfStalled(ChannelFuture written, int bytes) {
         var timer = connection.schedule(
                 () -> {
@@ -308,7 +311,7 @@ abstract class Exchange {
         return false;
     }
 
-    /** Tells the source of a response that nobody will read it. Any thread. */
+    /** Cancels the source of a response that will not be sent. May be called on any thread. */
     private void discard(HttpResponse response) {
         response.getAttribute(BufferedResponse.RELEASE).ifPresent(Runnable::run);
         var materializer = connection.port.materializer;

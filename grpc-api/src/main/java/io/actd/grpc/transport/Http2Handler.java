@@ -58,7 +58,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     private static final HttpProtocol HTTP_2 =
             (HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get();
 
-    /** Those of a gRPC call that has not failed at once. */
+    /** The response headers of a gRPC call that has not failed immediately. */
     private static final Http2Headers GRPC_HEADERS = ReadOnlyHttp2Headers.serverHeaders(
             false,
             HttpResponseStatus.OK.codeAsText(),
@@ -74,10 +74,10 @@ final class Http2Handler extends Http2ConnectionHandler {
     /** Requests that the client has reset and the handler still works on, beyond the limit for open streams. */
     private static final int MAX_CANCELLED = 1000;
 
-    /** While the socket is full. */
+    /** Limits the ping acknowledgements that queue up while the socket is not writable. */
     private static final int MAX_UNREAD_PING_ACKS = 100;
 
-    /** In the life of a connection. Each one may visit all streams. */
+    /** Over the lifetime of a connection. Each frame may visit all streams. */
     private static final int MAX_SETTINGS_FRAMES = 1000;
 
     /** How long headers without data wait for it, before the handler gets the request. */
@@ -296,7 +296,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             if (++settingsFrames > MAX_SETTINGS_FRAMES) throw flood();
         }
 
-        /** Netty would refuse a stream without creating it, with the effect that {@link HeadersDecoder} describes. */
+        /** Netty would reject a stream without creating it, with the effect that {@link HeadersDecoder} describes. */
         @Override
         public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
             connection().remote().maxActiveStreams(Integer.MAX_VALUE);
@@ -435,7 +435,7 @@ final class Http2Handler extends Http2ConnectionHandler {
             if (isResponded() && body.isDiscarding() && !body.isComplete()) reset(NO_ERROR);
         }
 
-        /** This code leaves open whether the request was carried out. */
+        /** INTERNAL_ERROR leaves open whether the request was executed. */
         @Override
         void reset() {
             reset(INTERNAL_ERROR);

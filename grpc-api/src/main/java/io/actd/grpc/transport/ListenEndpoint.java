@@ -24,6 +24,9 @@ public record ListenEndpoint(
             ApplicationProtocolNames.HTTP_2,
             ApplicationProtocolNames.HTTP_1_1);
 
+    /**
+     * @throws IllegalArgumentException if neither plaintext nor TLS is served
+     */
     public ListenEndpoint {
         if (!plaintext && tls == null) throw new IllegalArgumentException(address + " would serve nothing");
     }

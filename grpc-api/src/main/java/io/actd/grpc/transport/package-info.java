@@ -1,10 +1,10 @@
 /**
  * Serves a handler of pekko-http's model on Netty (ADR 11). Netty implements HTTP/2, HTTP/1, WebSocket and TLS. This package
- * converts requests and responses, passes on backpressure and cancellation, and enforces the limits of a connection.
+ * converts requests and responses, propagates backpressure and cancellation, and enforces the limits of a connection.
  *
  * <pre>
- *   ClientPort → Connection → [SslHandler] → ProtocolDetector ─┬─ Http2Handler ─────────────────────┬─ Exchange → handler
- *                                                              └─ Http1Handler [→ WebSocketHandler] ┘
+ *   ClientPort → ClientConnection → [SslHandler] → ProtocolDetector ─┬─ Http2Handler ─────────────────────┬─ Exchange → handler
+ *                                                                    └─ Http1Handler [→ WebSocketHandler] ┘
  * </pre>
  *
  * <p>The state of a connection is confined to its event loop.

@@ -25,7 +25,7 @@ class GrpcTimeoutTest {
         assertEquals(nanos, Metadata.nanos(text));
     }
 
-    /** Pekko's timers refuse 249 days, and with them the call. */
+    /** Pekko's timers reject 249 days, which would fail the call. */
     @Test
     void longestTimeout_fitsATimer() {
         var metadata = new Metadata();

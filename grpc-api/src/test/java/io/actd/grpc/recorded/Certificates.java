@@ -37,7 +37,9 @@ public final class Certificates implements AutoCloseable {
         this.authority = new TestCa(dir, "ca.crt");
     }
 
-    /** @param demanded whether clients have to show one */
+    /**
+     * @param demanded whether clients must present a certificate
+     */
     public Supplier<SslContext> server(boolean demanded) throws Exception {
         var pair = TestCa.keys("EC", 256);
         authority.issue("server", "server", Duration.ofDays(1), pair, true, "127.0.0.1");
@@ -50,7 +52,9 @@ public final class Certificates implements AutoCloseable {
         return () -> context;
     }
 
-    /** @param commonName of the certificate the client shows; empty: none */
+    /**
+     * @param commonName of the client certificate; empty for no certificate
+     */
     public SSLContext client(String commonName) throws Exception {
         var store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
@@ -76,7 +80,9 @@ public final class Certificates implements AutoCloseable {
         }
     }
 
-    /** @param commonName of the certificate shown; empty: none */
+    /**
+     * @param commonName of the client certificate; empty for no certificate
+     */
     ManagedChannel channel(int port, String commonName) throws Exception {
         var known = channels.get(commonName);
         if (known != null) return known;

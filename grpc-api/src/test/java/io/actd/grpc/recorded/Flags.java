@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The flags of a scenario, as far as the API layer has them, and the keys they name. */
+/** The flags of a scenario that concern the API layer, and the signing keys they name. */
 final class Flags {
     private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
 
@@ -60,7 +60,7 @@ final class Flags {
     }
 
     AuthConfig login() {
-        // A cheap hash: what is compared does not depend on it.
+        // The lowest bcrypt cost, because no response depends on it.
         return new AuthConfig(tokens(), has("client-cert-auth"), 4);
     }
 

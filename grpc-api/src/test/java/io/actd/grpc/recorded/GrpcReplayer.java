@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One scenario on a member of its own. */
+/** Replays one gRPC scenario against a new member. */
 final class GrpcReplayer implements AutoCloseable {
     private static final Map<String, ServiceDescriptor> SERVICES = new HashMap<>();
 
@@ -69,7 +69,7 @@ final class GrpcReplayer implements AutoCloseable {
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
             if (text(step, "note").startsWith("[Q]")) {
-                // A fault of etcd that is not copied. If it concerns keys, the stores differ from here on.
+                // An etcd bug that actd does not reproduce. If it affects keys, the stores differ from here on.
                 if (step.has("quiet")) return;
             } else if (step.has("open")) open.put(text(step, "open"), begin(step));
             else if (step.has("rpc")) call(where, step);
@@ -90,7 +90,7 @@ final class GrpcReplayer implements AutoCloseable {
         server = start();
     }
 
-    /** As another member would. */
+    /** Issues a token as another member would. */
     private void sign(JsonNode token) {
         var life = Duration.ofSeconds(token.get("seconds").asLong());
         var signed = Flags.tokens(text(token, "key"), true, life)
@@ -123,7 +123,7 @@ final class GrpcReplayer implements AutoCloseable {
         assertEquals(
                 step.get("code").asInt() + " " + text(step, "message"),
                 status.getCode().value() + " " + said,
-                () -> where + "\nanswered " + answers + " because of " + status.getCause());
+                () -> where + "\nreceived " + answers + " because of " + status.getCause());
         compare(where, recorded(step), answers);
         if (text(step, "rpc").endsWith("/Authenticate") && status.isOk()) {
             var token = answers.get(0).get("token").asText();
@@ -146,7 +146,7 @@ final class GrpcReplayer implements AutoCloseable {
 
     private void compare(String where, JsonNode recorded, JsonNode answers) {
         if (recorded.toString().equals("\"{{any}}\"")) return;
-        if (!words.match(recorded, answers)) fail(where + "\nanswered " + answers);
+        if (!words.match(recorded, answers)) fail(where + "\nreceived " + answers);
     }
 
     private String request(JsonNode step) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.apache.pekko.http.shaded.com.twitter.hpack.Decoder;
 import org.apache.pekko.http.shaded.com.twitter.hpack.Encoder;
 
-/** A GET over HTTP/2 without TLS, begun without asking. Java's client can not do that. */
+/** A GET over cleartext HTTP/2 with prior knowledge, which the JDK's client does not support. */
 final class Http2Call {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final int DATA = 0;
@@ -23,7 +23,7 @@ final class Http2Call {
 
     private Http2Call() {}
 
-    /** The headers of the answer; its body is under the empty name. */
+    /** Returns the response headers, with the body under the empty name. */
     static Map<String, String> get(int port, String path) throws IOException {
         try (var socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout(15_000);

@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A request over HTTP/1.1 on a connection of its own: what goes out is exactly what was given. */
+/** An HTTP/1.1 request on its own connection, sent exactly as given. */
 final class HttpCall implements LineResponse {
     private static final String CHUNKED = "transfer-encoding";
 
@@ -59,7 +59,7 @@ final class HttpCall implements LineResponse {
             else if (headers.containsKey(CHUNKED)) chunks(in);
             else take(in.readNBytes(Integer.parseInt(headers.getOrDefault("content-length", "0"))));
             var text = body.toString(StandardCharsets.UTF_8);
-            if (lineStart < text.length()) lines.add(text.substring(lineStart)); // a last line need not end
+            if (lineStart < text.length()) lines.add(text.substring(lineStart)); // the last line may lack a newline
             lines.add("");
             whole.complete(text);
         } catch (IOException | RuntimeException e) {

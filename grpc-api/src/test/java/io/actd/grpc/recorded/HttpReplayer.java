@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One scenario of HTTP requests, on a member of its own. */
+/** Replays one HTTP scenario against a new member. */
 final class HttpReplayer implements AutoCloseable {
-    /** How Go's JSON parser begins to complain: any text will do. */
+    /** Prefixes of the errors of Go's JSON parser. The rest of the text is not compared. */
     private static final List<String> PARSER = List.of("proto:", "invalid character", "unexpected EOF");
 
     private final JsonNode scenario;
@@ -148,7 +148,7 @@ final class HttpReplayer implements AutoCloseable {
         if (step.has("close")) streams.remove(name).close();
     }
 
-    /** As many lines as the store is long. */
+    /** The number of lines depends on the size of the store. */
     private static void snapshot(LineResponse stream) throws Exception {
         for (var line = stream.next(); line != null && !line.isEmpty(); line = stream.next()) {
             var part = Json.parse(line).get("result");
@@ -159,10 +159,10 @@ final class HttpReplayer implements AutoCloseable {
     private void compare(String recorded, String answer) {
         var expected = parsed(recorded);
         var given = expected.isTextual() ? TextNode.valueOf(answer) : parsed(answer);
-        if (!words.match(expected, given)) fail("answered " + answer);
+        if (!words.match(expected, given)) fail("received " + answer);
     }
 
-    /** Text that is no JSON stands for itself. */
+    /** Text that is not JSON is compared literally. */
     private static JsonNode parsed(String text) {
         try {
             return text.startsWith("{") && !text.startsWith("{{")

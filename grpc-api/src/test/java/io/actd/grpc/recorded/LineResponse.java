@@ -2,17 +2,17 @@ package io.actd.grpc.recorded;
 
 import org.jspecify.annotations.Nullable;
 
-/** An answer that comes line by line. */
+/** A response that arrives line by line. */
 interface LineResponse extends AutoCloseable {
     int PATIENCE_SECONDS = 15;
 
-    /** Null if none came in time. */
+    /** Returns the next line, or null on timeout. */
     @Nullable
     String next() throws Exception;
 
-    /** Nothing more for a moment, and not the end. */
+    /** Whether the response stays open without a new line for a moment. */
     boolean isQuiet() throws Exception;
 
-    /** The end, and nothing before it. */
+    /** Whether the response completes without a further line. */
     boolean ends() throws Exception;
 }

@@ -74,7 +74,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
         ended.complete(status);
     }
 
-    /** The next answers: so many, or fewer if no more came in time. */
+    /** Returns the next {@code count} responses, or fewer on timeout. */
     JsonNode next(int count) throws InterruptedException {
         var next = JsonNodeFactory.instance.arrayNode();
         while (next.size() < count) {
@@ -85,7 +85,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
         return next;
     }
 
-    /** All that are left; to be asked when the call has ended. */
+    /** Returns the remaining responses. Call it after the call has closed. */
     JsonNode rest() {
         var rest = JsonNodeFactory.instance.arrayNode();
         for (var answer = answers.poll(); answer != null; answer = answers.poll()) rest.add(answer);
@@ -96,7 +96,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
         return ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** An answer that comes although none should, null if there is none within a moment. */
+    /** Returns an unexpected response, or null if none arrives within a moment. */
     @Nullable
     JsonNode surprise() throws InterruptedException {
         return answers.poll(300, TimeUnit.MILLISECONDS);

@@ -18,14 +18,14 @@ final class Placeholders {
         known.put(word, value);
     }
 
-    /** The text with all known words in it replaced. */
+    /** Replaces all bound placeholders in the text. */
     String fill(String text) {
         return WORD.matcher(text)
                 .replaceAll(found ->
                         java.util.regex.Matcher.quoteReplacement(known.getOrDefault(found.group(1), found.group())));
     }
 
-    /** Whether the answer is as recorded; learns new words on the way. */
+    /** Whether the response matches the recorded one. Binds new placeholders as it goes. */
     boolean match(JsonNode recorded, JsonNode answer) {
         if (recorded.isTextual()) {
             var word = WORD.matcher(recorded.asText());

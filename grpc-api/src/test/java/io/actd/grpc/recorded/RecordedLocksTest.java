@@ -6,7 +6,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Locks and elections as etcd has them (spec LK-1 to LK-10, EL-1 to EL-9). */
+/** Locks and elections behave as in etcd (spec LK-1 to LK-10, EL-1 to EL-9). */
 @Execution(ExecutionMode.CONCURRENT)
 class RecordedLocksTest {
     @TestFactory

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** All requests that Patroni sends to etcd's gateway. */
-@Isolated("its leases end after two seconds")
+@Isolated("its leases expire after two seconds")
 class RecordedPatroniTest {
     @TestFactory
     Stream<DynamicTest> patroni() throws Exception {

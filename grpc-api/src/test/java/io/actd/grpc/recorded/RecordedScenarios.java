@@ -13,8 +13,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
- * Plays scenarios that were recorded from a real etcd 3.7.1 against a server of actd. Each line of the file is a scenario, which
- * begins on an empty member; each answer is compared as a whole.
+ * Replays scenarios that were recorded from a real etcd 3.7.1 against actd. Each line of the file is a scenario, which
+ * starts on an empty member; each response is compared in full.
  */
 final class RecordedScenarios {
     private RecordedScenarios() {}
@@ -28,14 +28,14 @@ final class RecordedScenarios {
         });
     }
 
-    /** As above, played in another way. */
+    /** One test for each scenario of the file, replayed by {@code play}. */
     static Stream<DynamicTest> scenarios(String file, ThrowingConsumer<JsonNode> play) throws Exception {
         List<JsonNode> all = new ArrayList<>();
         var stream = Objects.requireNonNull(RecordedScenarios.class.getResourceAsStream("/recorded/" + file), file);
         try (var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
             lines.lines().forEach(line -> all.add(Json.parse(line)));
         }
-        // The scenarios that wait longest stand near the end, and should begin first.
+        // The slowest scenarios are near the end of the file, and should start first.
         return all.reversed().stream()
                 .map(scenario -> DynamicTest.dynamicTest(scenario.get("name").asText(), () -> play.accept(scenario)));
     }

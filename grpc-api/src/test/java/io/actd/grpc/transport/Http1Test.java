@@ -77,7 +77,7 @@ class Http1Test {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** The lines of the head without the time, and the body if the head says its length. */
+    /** Returns the header lines without the date's value, and the body if it has a Content-Length. */
     private List<String> response() throws IOException {
         var lines = new ArrayList<String>();
         int length = 0;
@@ -128,7 +128,7 @@ class Http1Test {
         int moreThanTheSocketHolds = 400;
         for (int i = 0; i < moreThanTheSocketHolds; i++) {
             send(range);
-            new TestCalls(server).get("b"); // meanwhile the server answers
+            new TestCalls(server).get("b"); // gives the server time to respond
         }
         for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(answer, response());
     }
@@ -185,9 +185,9 @@ class Http1Test {
         var lock = post("lock/lock", "{\"name\":\"bA==\"}", "");
         ask(lock);
         send(lock);
-        TestServer.await("in line", () -> writes() == 2);
+        TestServer.await("the caller is queued", () -> writes() == 2);
         socket.close();
-        TestServer.await("the key goes", () -> writes() == 3);
+        TestServer.await("the key is deleted", () -> writes() == 3);
     }
 
     @Test
