@@ -54,9 +54,9 @@ public final class ApiServer {
     private final MemoryBudgets memory;
     private final Materializer materializer;
     private final ClientLimits limits;
-    private final CallPipeline chain;
-    private final GrpcHandler calls;
-    private final HttpEndpoints pages;
+    private final CallPipeline pipeline;
+    private final GrpcHandler grpcHandler;
+    private final HttpEndpoints httpEndpoints;
 
     /**
      * Loads many classes, so call it while the member is still joining its cluster.
@@ -70,15 +70,17 @@ public final class ApiServer {
         this.memory = member.memory();
         this.materializer = SystemMaterializer.get(system).materializer();
         this.limits = new ClientLimits(config.maxConnectionsPerAddress(), metrics);
-        var access = new AccessControl(member, config.login());
-        var table = methods(system, member, access, config, metrics, serving, limits);
+        var access = new AccessControl(member, config.auth());
+        var table = registerServices(system, member, access, config, metrics, serving, limits);
         var audit = config.audit() == null ? null : new AuditLog(config.audit(), access);
-        this.chain = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
+        this.pipeline = new CallPipeline(member, access::admit, metrics, system, config.electionTimeout(), audit);
         var timeout = system.settings().config().getDuration("actd.api.request-patience");
-        this.calls = new GrpcHandler(table, chain, config.maxReceiveBytes(), materializer, member, limits, timeout);
-        var gateway =
-                config.gateway() ? new Gateway(table, chain, config.maxReceiveBytes(), system, memory, timeout) : null;
-        this.pages = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
+        this.grpcHandler =
+                new GrpcHandler(table, pipeline, config.maxReceiveBytes(), materializer, member, limits, timeout);
+        var gateway = config.gateway()
+                ? new Gateway(table, pipeline, config.maxReceiveBytes(), system, memory, timeout)
+                : null;
+        this.httpEndpoints = new HttpEndpoints(member, config, metrics, materializer, gateway, serving);
     }
 
     /**
@@ -86,7 +88,7 @@ public final class ApiServer {
      * and its stage never fails.
      */
     public Function<HttpRequest, CompletionStage<HttpResponse>> handler(TrafficType traffic) {
-        return new RequestRouter(calls, pages, materializer, traffic);
+        return new RequestRouter(grpcHandler, httpEndpoints, materializer, traffic);
     }
 
     /**
@@ -98,7 +100,7 @@ public final class ApiServer {
         return new ClientPort(endpoint, handler(traffic), system, config, memory, limits);
     }
 
-    private static MethodTable methods(
+    private static MethodTable registerServices(
             ActorSystem<?> system,
             MemberApi member,
             AccessControl access,
@@ -109,7 +111,7 @@ public final class ApiServer {
         var dispatcher = system.dispatchers().lookup(DispatcherSelector.defaultDispatcher());
         var proposer = new Proposer(member, member, access, config.maxRequestBytes());
         var openCalls = new OpenCallBudget(member.memory().of(MemoryBudgets.Budget.OPEN_CALLS), limits);
-        var lines = new WaitQueues(member, member, member, proposer, access, openCalls);
+        var waitQueues = new WaitQueues(member, member, member, proposer, access, openCalls);
         var watches = new WatchService(member, access, member.memory(), limits, member.listExecutor());
         var table = new MethodTable(metrics);
         table.add(KV.description, new KvService(member, proposer, access, config, metrics, dispatcher));
@@ -117,9 +119,9 @@ public final class ApiServer {
         table.add(Lease.description, new LeaseService(member, proposer, access, openCalls));
         table.add(Cluster.description, new ClusterService(member, member, access, InstantSource.system()));
         table.add(Maintenance.description, new MaintenanceService(member, member, proposer, access, config, metrics));
-        table.add(Auth.description, new AuthService(member, member, proposer, access, config.login()));
-        table.add(Lock.description, new LockService(lines));
-        table.add(Election.description, new ElectionService(lines, watches));
+        table.add(Auth.description, new AuthService(member, member, proposer, access, config.auth()));
+        table.add(Lock.description, new LockService(waitQueues));
+        table.add(Election.description, new ElectionService(waitQueues, watches));
         table.add(Health.description, new HealthService(serving));
         return table;
     }
@@ -129,6 +131,6 @@ public final class ApiServer {
      * stopping the ports.
      */
     public void stop() {
-        chain.stop();
+        pipeline.stop();
     }
 }

@@ -24,16 +24,17 @@ import org.slf4j.LoggerFactory;
 final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
     private static final Logger log = LoggerFactory.getLogger(RequestRouter.class);
 
-    private final GrpcHandler calls;
-    private final HttpEndpoints pages;
+    private final GrpcHandler grpcHandler;
+    private final HttpEndpoints httpEndpoints;
     private final Materializer materializer;
 
     private final TrafficType traffic;
 
-    RequestRouter(GrpcHandler calls, HttpEndpoints pages, Materializer materializer, TrafficType traffic) {
+    RequestRouter(
+            GrpcHandler grpcHandler, HttpEndpoints httpEndpoints, Materializer materializer, TrafficType traffic) {
         this.traffic = traffic;
-        this.calls = calls;
-        this.pages = pages;
+        this.grpcHandler = grpcHandler;
+        this.httpEndpoints = httpEndpoints;
         this.materializer = materializer;
     }
 
@@ -42,14 +43,15 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
         try {
             return route(request);
         } catch (RuntimeException | StackOverflowError e) {
-            return CompletableFuture.completedFuture(broken(e));
+            return CompletableFuture.completedFuture(internalServerError(e));
         }
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         var scalaRequest = (org.apache.pekko.http.scaladsl.model.HttpRequest) request;
-        if (traffic == TrafficType.HTTP) return pages.handle(request).exceptionally(RequestRouter::broken);
-        if (isGrpc(request)) return calls.handle(scalaRequest);
+        if (traffic == TrafficType.HTTP)
+            return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
+        if (isGrpc(request)) return grpcHandler.handle(scalaRequest);
         if (traffic == TrafficType.GRPC) {
             request.discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(HttpResponse.create()
@@ -59,7 +61,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
         boolean post = request.method().equals(HttpMethods.POST);
         // Without TLS, HTTP/2 serves only gRPC (spec wire.md §9).
         boolean secure = request.getAttribute(AttributeKeys.sslSession).isPresent();
-        if (isHttp2(request) && (!secure || (post && calls.knows(scalaRequest)))) {
+        if (isHttp2(request) && (!secure || (post && grpcHandler.hasMethod(scalaRequest)))) {
             var type = request.entity().getContentType();
             var text = "invalid gRPC request content-type \"" + type + "\"";
             request.discardEntityBytes(materializer);
@@ -72,7 +74,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
                                     "without TLS, HTTP/2 serves only gRPC; use HTTP/1.1 for JSON, /health and /metrics\n")
                             : rejected);
         }
-        return pages.handle(request).exceptionally(RequestRouter::broken);
+        return httpEndpoints.handle(request).exceptionally(RequestRouter::internalServerError);
     }
 
     /**
@@ -89,7 +91,7 @@ final class RequestRouter implements Function<HttpRequest, CompletionStage<HttpR
         return request.protocol().value().equals("HTTP/2.0");
     }
 
-    private static HttpResponse broken(Throwable failure) {
+    private static HttpResponse internalServerError(Throwable failure) {
         log.error("failed to serve HTTP request", failure);
         return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
     }

@@ -52,11 +52,11 @@ class AuditTest {
     @TempDir
     private Path dir;
 
-    private final Lines lines = new Lines();
+    private final RecordingSink lines = new RecordingSink();
 
-    private static final class Lines implements AuditSink {
+    private static final class RecordingSink implements AuditSink {
         private final ConcurrentLinkedQueue<String> all = new ConcurrentLinkedQueue<>();
-        private volatile CompletableFuture<?> room = CompletableFuture.completedFuture(null);
+        private volatile CompletableFuture<?> capacity = CompletableFuture.completedFuture(null);
 
         @Override
         public void write(byte[] line, int length) {
@@ -64,8 +64,8 @@ class AuditTest {
         }
 
         @Override
-        public CompletableFuture<?> room() {
-            return room;
+        public CompletableFuture<?> awaitCapacity() {
+            return capacity;
         }
 
         JsonNode next() throws InterruptedException {
@@ -91,7 +91,7 @@ class AuditTest {
     }
 
     @Test
-    void a_line_says_who_did_what_and_how_it_ended() throws Exception {
+    void completedCall_recordsCallerRequestAndStatus() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class))) {
             put(server, "a \"key\"\n€", SECRET);
             var line = lines.next();
@@ -102,15 +102,16 @@ class AuditTest {
             assertTrue(line.get("address").asText().startsWith("127.0.0.1:"));
             assertTrue(line.get("us").asLong() >= 0);
             assertTrue(line.get("ts").asText().matches("20..-..-..T..:..:..\\....Z"), line.toString());
-            TestServer.refusal(() -> get(server, "", ""));
-            var refused = lines.next();
-            assertEquals("InvalidArgument", refused.get("code").asText());
-            assertEquals("etcdserver: key is not provided", refused.get("error").asText());
+            TestServer.errorOf(() -> get(server, "", ""));
+            var rejected = lines.next();
+            assertEquals("InvalidArgument", rejected.get("code").asText());
+            assertEquals(
+                    "etcdserver: key is not provided", rejected.get("error").asText());
         }
     }
 
     @Test
-    void only_chosen_requests_are_written() throws Exception {
+    void prefixFilter_recordsOnlyMatchingRequests() throws Exception {
         try (var server = start(Set.of(Kind.READ, Kind.WRITE), "/app/")) {
             put(server, "/other", "");
             get(server, "/app", "/app"); // empty range
@@ -127,7 +128,7 @@ class AuditTest {
     }
 
     @Test
-    void nothing_hides_behind_long_reads() throws Exception {
+    void oversizedTxn_stillRecordsMutations() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class), "secret")) { // read by the last operation
             var txn = TxnRequest.newBuilder();
             var longKey = RangeRequest.newBuilder().setKey(bytes("k".repeat(2000)));
@@ -148,14 +149,14 @@ class AuditTest {
     }
 
     @Test
-    void requests_wait_while_nobody_could_write_them_down() throws Exception {
+    void sinkIsFull_requestsWait() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class))) {
-            var room = new CompletableFuture<Void>();
-            lines.room = room;
+            var capacity = new CompletableFuture<Void>();
+            lines.capacity = capacity;
             var waiting = CompletableFuture.runAsync(() -> put(server, "a", "1"), task -> new Thread(task).start());
-            lines.room = CompletableFuture.completedFuture(null);
+            lines.capacity = CompletableFuture.completedFuture(null);
             TestServer.await("the other call", () -> get(server, "b", "").getCount() == 0);
-            room.complete(null);
+            capacity.complete(null);
             waiting.get(60, TimeUnit.SECONDS);
             assertEquals(1, get(server, "a", "").getCount());
         }
@@ -163,7 +164,7 @@ class AuditTest {
 
     /** Fills every field of every request: secrets never appear, and every request produces a record. */
     @Test
-    void no_secret_is_ever_written() throws Exception {
+    void everyRpc_isRecordedWithoutSecrets() throws Exception {
         try (var server = start(EnumSet.allOf(Kind.class))) {
             var methods = Stream.of(Rpc.getDescriptor(), Locks.getDescriptor(), Elections.getDescriptor())
                     .flatMap(file -> file.getServices().stream())
@@ -191,9 +192,9 @@ class AuditTest {
         var options = CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
         var request = filled(method.getInputType(), 0);
         try {
-            var answers = ClientCalls.blockingServerStreamingCall(server.channel(), described, options, request);
-            answers.next();
-        } catch (RuntimeException refused) {
+            var responses = ClientCalls.blockingServerStreamingCall(server.channel(), described, options, request);
+            responses.next();
+        } catch (RuntimeException rejected) {
             // a rejected call is recorded too
         }
     }
@@ -213,10 +214,10 @@ class AuditTest {
     private static boolean isLeftOut(FieldDescriptor field) {
         var union = field.getContainingOneof();
         if (union == null) return false;
-        var telling = union.getFields().stream()
+        var preferred = union.getFields().stream()
                 .filter(one -> Set.of("value", "request_put").contains(one.getName()))
                 .findFirst();
-        return !field.equals(telling.orElse(union.getField(0)));
+        return !field.equals(preferred.orElse(union.getField(0)));
     }
 
     private static @Nullable Object value(FieldDescriptor field, int depth) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * follows each: no request may close the connection.
  */
 class BadInputTest {
-    private static final ByteString GOOD = TestServer.frame(
+    private static final ByteString VALID = TestServer.frame(
             PutRequest.newBuilder().setKey(bytes("k")).setValue(bytes("v")).build());
 
     private static TestServer server;
@@ -60,10 +60,10 @@ class BadInputTest {
     }
 
     private static HttpRequest.Builder put(ByteString body) {
-        return inPieces("/etcdserverpb.KV/Put", body);
+        return chunked("/etcdserverpb.KV/Put", body);
     }
 
-    private static HttpRequest.Builder inPieces(String path, ByteString... pieces) {
+    private static HttpRequest.Builder chunked(String path, ByteString... pieces) {
         var parts = List.of(pieces).stream().map(ByteString::toArray).toList();
         return HttpRequest.newBuilder(uri(path))
                 .POST(HttpRequest.BodyPublishers.ofByteArrays(parts))
@@ -72,14 +72,14 @@ class BadInputTest {
 
     /** Returns the responses to the given request and to a valid one sent after it. */
     private static List<HttpResponse<byte[]>> exchange(HttpRequest.Builder bad) throws Exception {
-        return List.of(answer(bad), answer(put(GOOD)));
+        return List.of(send(bad), send(put(VALID)));
     }
 
-    private static HttpResponse<byte[]> answer(HttpRequest.Builder request) throws Exception {
-        var answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+    private static HttpResponse<byte[]> send(HttpRequest.Builder request) throws Exception {
+        var send = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
                 .get(20, TimeUnit.SECONDS);
-        assertEquals(HttpClient.Version.HTTP_2, answer.version());
-        return answer;
+        assertEquals(HttpClient.Version.HTTP_2, send.version());
+        return send;
     }
 
     /** Returns the status of the bad request as {@code CODE text}, after checking that the valid one succeeded. */
@@ -93,7 +93,7 @@ class BadInputTest {
     }
 
     @Test
-    void frames_thatAreNone() throws Exception {
+    void malformedFrames_failOnlyTheCall() throws Exception {
         assertEquals("13 grpc: received no request message", status(put(ByteString.emptyByteString())));
         assertEquals("13 unexpected EOF", status(put(ByteString.fromInts(0, 0, 0))));
         assertEquals("13 unexpected EOF", status(put(ByteString.fromInts(0, 0, 0, 0, 9, 1))));
@@ -105,33 +105,33 @@ class BadInputTest {
                 "8 grpc: received message larger than max (4294967295 vs. 2097152)",
                 status(put(ByteString.fromInts(0, 255, 255, 255, 255, 1, 2, 3))));
         assertEquals(
-                "13 grpc: received more than one request message for a unary call", status(put(GOOD.concat(GOOD))));
+                "13 grpc: received more than one request message for a unary call", status(put(VALID.concat(VALID))));
     }
 
     @Test
-    void framesInPieces_thatAreNone() throws Exception {
+    void malformedChunkedFrames_failOnlyTheCall() throws Exception {
         var path = "/etcdserverpb.KV/Put";
         assertEquals(
-                "13 unexpected EOF", status(inPieces(path, ByteString.fromInts(0, 0), ByteString.fromInts(0, 0, 9))));
+                "13 unexpected EOF", status(chunked(path, ByteString.fromInts(0, 0), ByteString.fromInts(0, 0, 9))));
         assertEquals(
                 "8 grpc: received message larger than max (4294967295 vs. 2097152)",
-                status(inPieces(path, ByteString.fromInts(0, 255), ByteString.fromInts(255, 255, 255, 1))));
+                status(chunked(path, ByteString.fromInts(0, 255), ByteString.fromInts(255, 255, 255, 1))));
         assertEquals(
                 "13 grpc: received more than one request message for a unary call",
-                status(inPieces(path, GOOD, GOOD, GOOD)));
+                status(chunked(path, VALID, VALID, VALID)));
     }
 
     @Test
-    void garbageInAGoodFrame_isNamed() throws Exception {
+    void garbageInValidFrame_failsToUnmarshal() throws Exception {
         var text = status(put(ByteString.fromInts(0, 0, 0, 0, 3, 0x0a, 0x7f, 1)));
         assertTrue(text.startsWith("13 grpc: error unmarshalling request: "), text);
     }
 
     @Test
-    void encodings() throws Exception { // spec LM-2
-        var unknown = put(GOOD).header("grpc-encoding", "snappy");
+    void compressedRequests_onlyBoundedGzipIsAccepted() throws Exception { // spec LM-2
+        var unknown = put(VALID).header("grpc-encoding", "snappy");
         assertEquals("12 grpc: Decompressor is not installed for grpc-encoding \"snappy\"", status(unknown));
-        for (var response : exchange(put(compressed(GOOD.drop(5).toArray())).header("grpc-encoding", "gzip"))) {
+        for (var response : exchange(put(compressed(VALID.drop(5).toArray())).header("grpc-encoding", "gzip"))) {
             assertTrue(response.headers().firstValue("grpc-status").isEmpty());
         }
         var bomb = status(put(compressed(new byte[3_000_000])).header("grpc-encoding", "gzip"));
@@ -151,38 +151,38 @@ class BadInputTest {
     }
 
     @Test
-    void headers_thatAreWrong() throws Exception {
-        var timeout = put(GOOD).header("grpc-timeout", "soon");
+    void malformedOrExpiredTimeout_failsTheCall() throws Exception {
+        var timeout = put(VALID).header("grpc-timeout", "soon");
         assertEquals("13 malformed grpc-timeout: soon", status(timeout));
-        var late = put(GOOD).header("grpc-timeout", "1n");
+        var late = put(VALID).header("grpc-timeout", "1n");
         assertEquals("4 context deadline exceeded", status(late));
     }
 
     @Test
-    void paths_thatAreNone() throws Exception {
-        assertEquals("12 malformed method name: \"/etcdserverpb.KV\"", status(inPieces("/etcdserverpb.KV", GOOD)));
-        assertEquals("12 unknown service etcdserverpb.KV/Put", status(inPieces("/etcdserverpb.KV/Put/more", GOOD)));
+    void malformedPaths_areUnimplemented() throws Exception {
+        assertEquals("12 malformed method name: \"/etcdserverpb.KV\"", status(chunked("/etcdserverpb.KV", VALID)));
+        assertEquals("12 unknown service etcdserverpb.KV/Put", status(chunked("/etcdserverpb.KV/Put/more", VALID)));
     }
 
     @Test
     void wrongContentTypeOrMethod_isAnHttpError() throws Exception {
-        var json = put(GOOD).setHeader("content-type", "application/json");
+        var json = put(VALID).setHeader("content-type", "application/json");
         assertEquals(List.of(415, 200), codes(exchange(json)));
-        var get = put(GOOD).method("GET", HttpRequest.BodyPublishers.ofByteArray(GOOD.toArray()));
+        var get = put(VALID).method("GET", HttpRequest.BodyPublishers.ofByteArray(VALID.toArray()));
         assertEquals(List.of(405, 200), codes(exchange(get)));
     }
 
-    private static List<Integer> codes(List<HttpResponse<byte[]>> answers) {
-        return answers.stream().map(HttpResponse::statusCode).toList();
+    private static List<Integer> codes(List<HttpResponse<byte[]>> responses) {
+        return responses.stream().map(HttpResponse::statusCode).toList();
     }
 
     @Test
-    void garbageInStreams_isToldInTheTrailers() throws Exception {
+    void garbageInStream_leavesConnectionUsable() throws Exception {
         var watch = "/etcdserverpb.Watch/Watch";
         for (var body : List.of(ByteString.fromInts(7, 0, 0, 0, 0), ByteString.fromInts(0, 255, 255, 255, 255))) {
-            for (var answer : exchange(inPieces(watch, body, body))) assertEquals(200, answer.statusCode());
+            for (var send : exchange(chunked(watch, body, body))) assertEquals(200, send.statusCode());
         }
-        var unknown = inPieces(watch, GOOD).header("grpc-encoding", "snappy");
+        var unknown = chunked(watch, VALID).header("grpc-encoding", "snappy");
         assertEquals("12 grpc: Decompressor is not installed for grpc-encoding \"snappy\"", status(unknown));
     }
 }

@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -100,7 +100,7 @@ class ClusterCallsTest {
     }
 
     @Test
-    void addedLearner_isListed_updated_andRemovedForEver() { // spec M-1, M-2, M-8, M-9, M-12
+    void addedLearner_isListedUpdatedAndRemoved() { // spec M-1, M-2, M-8, M-9, M-12
         var added = add(true, "http://127.0.0.1:2", "http://127.0.0.1:1");
         var learner = added.getMember();
         assertTrue(learner.getIsLearner());
@@ -125,8 +125,8 @@ class ClusterCallsTest {
 
         var removed = remove(learner.getID());
         assertEquals(1, removed.getMembersCount());
-        assertEquals(NOT_FOUND, refusal(() -> remove(learner.getID())));
-        assertEquals(NOT_FOUND, refusal(() -> update(learner.getID(), "http://127.0.0.1:4")));
+        assertEquals(NOT_FOUND, errorOf(() -> remove(learner.getID())));
+        assertEquals(NOT_FOUND, errorOf(() -> update(learner.getID(), "http://127.0.0.1:4")));
     }
 
     @ParameterizedTest
@@ -141,52 +141,52 @@ class ClusterCallsTest {
                 "http://127.0.0.1:x",
                 "unix://",
             })
-    void urlsThatLeadNowhere_areInvalid(String url) { // spec M-3
+    void malformedPeerUrls_areRejected(String url) { // spec M-3
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: given member URLs are invalid",
-                refusal(() -> add(true, "http://127.0.0.1:1", url)));
+                errorOf(() -> add(true, "http://127.0.0.1:1", url)));
     }
 
     @Test
     void noUrls_areInvalid() { // spec M-3
-        assertEquals("INVALID_ARGUMENT etcdserver: given member URLs are invalid", refusal(() -> add(false)));
+        assertEquals("INVALID_ARGUMENT etcdserver: given member URLs are invalid", errorOf(() -> add(false)));
     }
 
     @Test
-    void changesThatCannotBe_areRefused() { // spec M-4, M-5, M-7, M-8, M-10, OP-56
-        assertEquals(NOT_FOUND, refusal(() -> remove(UNKNOWN)));
-        assertEquals(NOT_FOUND, refusal(() -> update(UNKNOWN, "http://127.0.0.1:1")));
-        assertEquals(NOT_FOUND, refusal(() -> promote(UNKNOWN)));
+    void invalidMembershipChanges_areRejected() { // spec M-4, M-5, M-7, M-8, M-10, OP-56
+        assertEquals(NOT_FOUND, errorOf(() -> remove(UNKNOWN)));
+        assertEquals(NOT_FOUND, errorOf(() -> update(UNKNOWN, "http://127.0.0.1:1")));
+        assertEquals(NOT_FOUND, errorOf(() -> promote(UNKNOWN)));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: Peer URLs already exists",
-                refusal(() -> add(true, "http://127.0.0.1:23800")));
+                errorOf(() -> add(true, "http://127.0.0.1:23800")));
         assertEquals(
                 "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
-                refusal(() -> remove(TestServer.MEMBER_ID)));
+                errorOf(() -> remove(TestServer.MEMBER_ID)));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member",
-                refusal(() -> promote(TestServer.MEMBER_ID)));
+                errorOf(() -> promote(TestServer.MEMBER_ID)));
 
         var learner = add(true, "http://127.0.0.1:1").getMember().getID();
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: too many learner members in cluster",
-                refusal(() -> add(true, "http://127.0.0.1:2")));
+                errorOf(() -> add(true, "http://127.0.0.1:2")));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader",
-                refusal(() -> promote(learner)));
+                errorOf(() -> promote(learner)));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: Peer URLs already exists",
-                refusal(() -> update(learner, "http://127.0.0.1:23800")));
+                errorOf(() -> update(learner, "http://127.0.0.1:23800")));
         assertEquals(2, list(true).size());
     }
 
     @Test
-    void leadership_goesToVotersOnly() { // spec MT-12
+    void moveLeader_acceptsOnlyVoters() { // spec MT-12
         moveLeader(TestServer.MEMBER_ID);
         var bad = "FAILED_PRECONDITION etcdserver: bad leader transferee";
-        assertEquals(bad, refusal(() -> moveLeader(UNKNOWN)));
+        assertEquals(bad, errorOf(() -> moveLeader(UNKNOWN)));
         var learner = add(true, "http://127.0.0.1:1").getMember().getID();
-        assertEquals(bad, refusal(() -> moveLeader(learner)));
+        assertEquals(bad, errorOf(() -> moveLeader(learner)));
         var status = server.call(
                 "etcdserverpb.Maintenance/Status",
                 StatusRequest.getDefaultInstance(),

@@ -22,24 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A RangeStream whose revision is compacted while it is under way. */
 class CompactedRangeStreamTest {
-    private static final int PAIRS = 500;
+    private static final int KEY_VALUES = 500;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);
 
     /** Reads only as many responses as the test requests. */
     private static final class Reader extends ClientCall.Listener<RangeStreamResponse> {
         final CompletableFuture<Void> first = new CompletableFuture<>();
-        final CompletableFuture<Status> ended = new CompletableFuture<>();
-        final AtomicInteger pairs = new AtomicInteger();
+        final CompletableFuture<Status> terminated = new CompletableFuture<>();
+        final AtomicInteger keyValues = new AtomicInteger();
 
         @Override
-        public void onMessage(RangeStreamResponse answer) {
-            pairs.addAndGet(answer.getRangeResponse().getKvsCount());
+        public void onMessage(RangeStreamResponse response) {
+            keyValues.addAndGet(response.getRangeResponse().getKvsCount());
             first.complete(null);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            ended.complete(status);
+            terminated.complete(status);
         }
     }
 
@@ -48,7 +48,7 @@ class CompactedRangeStreamTest {
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);
             // More than client and server together buffer while the client does not read.
-            for (int i = 0; i < PAIRS; i++) {
+            for (int i = 0; i < KEY_VALUES; i++) {
                 calls.put(PutRequest.newBuilder()
                         .setKey(bytes("k" + i))
                         .setValue(VALUE)
@@ -75,11 +75,13 @@ class CompactedRangeStreamTest {
             var later = calls.put("k0", "newer").getHeader().getRevision();
             calls.compact(later, true);
 
-            call.request(PAIRS);
-            var status = reader.ended.get(20, TimeUnit.SECONDS);
+            call.request(KEY_VALUES);
+            var status = reader.terminated.get(20, TimeUnit.SECONDS);
             assertEquals(Status.Code.OUT_OF_RANGE, status.getCode());
             assertEquals("etcdserver: mvcc: required revision has been compacted", status.getDescription());
-            assertTrue(reader.pairs.get() >= 10 && reader.pairs.get() < PAIRS, () -> reader.pairs + " pairs");
+            assertTrue(
+                    reader.keyValues.get() >= 10 && reader.keyValues.get() < KEY_VALUES,
+                    () -> reader.keyValues + " pairs");
         }
     }
 }

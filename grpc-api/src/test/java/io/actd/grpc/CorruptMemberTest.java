@@ -1,6 +1,6 @@
 package io.actd.grpc;
 
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +28,7 @@ class CorruptMemberTest {
     }
 
     @Test
-    void storeIsCorrupt_memberAnswersNothingButHowItIs(@TempDir Path dir) throws Exception {
+    void storeIsCorrupt_onlyStatusAndHealthAreServed(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);
             calls.put("k", "v");
@@ -37,8 +37,8 @@ class CorruptMemberTest {
             watch.onNext(StreamCallsTest.create("k"));
             assertTrue(events.next().getCreated());
             server.member().state().markCorrupt();
-            assertEquals("UNAVAILABLE " + CORRUPT, refusal(() -> calls.get("k")));
-            assertEquals("UNAVAILABLE " + CORRUPT, refusal(() -> calls.put("k", "w")));
+            assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.get("k")));
+            assertEquals("UNAVAILABLE " + CORRUPT, errorOf(() -> calls.put("k", "w")));
             watch.onNext(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                     .build());

@@ -74,7 +74,7 @@ class DefragmentTest {
     }
 
     @Test
-    void muchSpaceOfRemovedRows_comesBackByItself() throws Exception {
+    void muchCompactedSpace_isReclaimedAutomatically() throws Exception {
         putAndCompact(300);
         var state = server.member().state();
         TestServer.await("the records are deleted", () -> state.store().sizeInUseBytes() < 2L * VALUE_BYTES);
@@ -90,7 +90,7 @@ class DefragmentTest {
     }
 
     @Test
-    void spaceOfRemovedRows_comesBack_whileOthersWrite() throws Exception { // spec MT-11
+    void defragmentDuringWrites_reclaimsSpace() throws Exception { // spec MT-11
         putAndCompact(150); // too few for the member to defragment by itself
         var defragmented = new CompletableFuture<DefragmentResponse>();
         Thread.ofPlatform()
@@ -100,7 +100,9 @@ class DefragmentTest {
                         DefragmentResponse.getDefaultInstance())));
         while (!defragmented.isDone()) put(bytes("small"));
         assertEquals(DefragmentResponse.getDefaultInstance(), defragmented.get(1, TimeUnit.SECONDS));
-        assertTrue(status().getDbSize() < 50L * VALUE_BYTES, "the size shrinks immediately, so that an alarm can be deactivated");
+        assertTrue(
+                status().getDbSize() < 50L * VALUE_BYTES,
+                "the size shrinks immediately, so that an alarm can be deactivated");
     }
 
     private String downgrade(DowngradeAction action, String version) {
@@ -110,8 +112,8 @@ class DefragmentTest {
                 .getVersion();
     }
 
-    private String refused(DowngradeAction action, String version) {
-        return TestServer.refusal(() -> downgrade(action, version));
+    private String downgradeError(DowngradeAction action, String version) {
+        return TestServer.errorOf(() -> downgrade(action, version));
     }
 
     @Test
@@ -124,17 +126,17 @@ class DefragmentTest {
         for (var version : List.of("soon", "v3.6", "3", "3.6-rc", "")) {
             assertEquals(
                     "INVALID_ARGUMENT etcdserver: wrong downgrade target version format",
-                    refused(DowngradeAction.VALIDATE, version));
+                    downgradeError(DowngradeAction.VALIDATE, version));
         }
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: invalid downgrade target version",
-                refused(DowngradeAction.ENABLE, "3.5.0"));
+                downgradeError(DowngradeAction.ENABLE, "3.5.0"));
         assertEquals("3.7", downgrade(DowngradeAction.ENABLE, "3.6.0"));
         assertEquals("3.6.0", status().getDowngradeInfo().getTargetVersion());
         assertEquals("3.6.0", status().getStorageVersion());
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: cluster has a downgrade job in progress",
-                refused(DowngradeAction.VALIDATE, "3.6.0"));
+                downgradeError(DowngradeAction.VALIDATE, "3.6.0"));
         assertEquals("3.7", downgrade(DowngradeAction.CANCEL, ""));
         assertTrue(!status().getDowngradeInfo().getEnabled());
         assertEquals("3.7.0", status().getStorageVersion());

@@ -35,7 +35,7 @@ final class FaultInjectingMember implements MemberApi {
         this.memberId = member.memberId();
     }
 
-    void pretendToBe(long other) {
+    void impersonate(long other) {
         memberId = other;
     }
 
@@ -43,7 +43,7 @@ final class FaultInjectingMember implements MemberApi {
      * Simulates lag: the command appears to be applied elsewhere, and is applied here just before the next linearizable
      * read.
      */
-    void misses(Command command) {
+    void delayUntilNextRead(Command command) {
         missing.set(command);
     }
 
@@ -68,14 +68,14 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void propose(Command command, ResponseCallback reply) {
-        if (leaderless) reply.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
-        else member.propose(command, reply);
+    public void propose(Command command, ResponseCallback callback) {
+        if (leaderless) callback.complete(Outcome.failure(EtcdError.DEADLINE_EXCEEDED));
+        else member.propose(command, callback);
     }
 
     @Override
-    public void proposeInTerm(long term, Command command, ResponseCallback reply) {
-        member.proposeInTerm(term, command, reply);
+    public void proposeInTerm(long term, Command command, ResponseCallback callback) {
+        member.proposeInTerm(term, command, callback);
     }
 
     @Override
@@ -94,13 +94,13 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void changeMembers(MemberChange change, ResponseCallback reply) {
-        member.changeMembers(change, reply);
+    public void changeMembers(MemberChange change, ResponseCallback callback) {
+        member.changeMembers(change, callback);
     }
 
     @Override
-    public void transferLeadership(long to, ResponseCallback reply) {
-        member.transferLeadership(to, reply);
+    public void transferLeadership(long to, ResponseCallback callback) {
+        member.transferLeadership(to, callback);
     }
 
     @Override
@@ -159,18 +159,18 @@ final class FaultInjectingMember implements MemberApi {
     }
 
     @Override
-    public void keepAlive(long leaseId, ResponseCallback reply) {
-        member.keepAlive(leaseId, reply);
+    public void keepAlive(long leaseId, ResponseCallback callback) {
+        member.keepAlive(leaseId, callback);
     }
 
     @Override
-    public void timeToLive(long leaseId, boolean keys, ResponseCallback reply) {
-        member.timeToLive(leaseId, keys, reply);
+    public void timeToLive(long leaseId, boolean keys, ResponseCallback callback) {
+        member.timeToLive(leaseId, keys, callback);
     }
 
     @Override
-    public void leases(ResponseCallback reply) {
-        member.leases(reply);
+    public void leases(ResponseCallback callback) {
+        member.leases(callback);
     }
 
     @Override

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** A gateway client whose certificate would authenticate it over gRPC. */
 class GatewayCertificatesTest {
     @Test
-    void overJson_itIsToldThatItIsNone(@TempDir Path dir) throws Exception { // spec wire.md §8.6, A-33
-        var login = new AuthConfig(AuthConfig.DEFAULTS.tokens(), true, 4);
+    void commonNameOnGateway_isRejected(@TempDir Path dir) throws Exception { // spec wire.md §8.6, A-33
+        var auth = new AuthConfig(AuthConfig.DEFAULTS.tokens(), true, 4);
         try (var certificates = new Certificates(Files.createDirectory(dir.resolve("certificates")));
                 var server = TestServer.start(
                         dir,
-                        ApiConfig.defaults("3.7.1").with(login, null),
+                        ApiConfig.defaults("3.7.1").with(auth, null),
                         ApiMetrics.NONE,
                         2L << 30,
                         api -> api,
@@ -38,11 +38,11 @@ class GatewayCertificatesTest {
                             .statusCode());
             post(server, client, "user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
             assertEquals(200, post(server, client, "enable", "").statusCode());
-            var refused = post(server, client, "user/list", "");
-            assertEquals(400, refused.statusCode());
+            var rejected = post(server, client, "user/list", "");
+            assertEquals(400, rejected.statusCode());
             assertEquals(
                     "CommonName of client sending a request against gateway will be ignored and not used as expected\n",
-                    refused.body());
+                    rejected.body());
         }
     }
 

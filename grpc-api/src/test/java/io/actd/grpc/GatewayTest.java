@@ -106,10 +106,10 @@ class GatewayTest {
         var body = HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"" + base64("seen") + "\"}}");
         var watch = client.sendAsync(post("/v3/watch", body), HttpResponse.BodyHandlers.ofLines());
         try (var lines = watch.get(20, TimeUnit.SECONDS).body()) {
-            var answers = lines.iterator();
-            assertTrue(answers.next().contains("\"created\":true"));
+            var responses = lines.iterator();
+            assertTrue(responses.next().contains("\"created\":true"));
             put("seen", ByteString.copyFromUtf8("1"));
-            assertTrue(answers.next().contains(base64("seen")));
+            assertTrue(responses.next().contains(base64("seen")));
         }
     }
 
@@ -133,27 +133,27 @@ class GatewayTest {
     }
 
     @Test
-    void brokenJson_isRefusedWithItsPlace() throws Exception {
+    void malformedJson_isRejectedWithItsPosition() throws Exception {
         assertEquals(
                 "{\"code\":3,\"message\":\"unexpected EOF\"}",
                 post("/v3/kv/range", "{").body());
-        var refused = json(post("/v3/kv/range", "{\"key\" 1}")).get("message").asText();
-        assertTrue(refused.startsWith("proto: syntax error (line 1:"), refused);
-        assertFalse(refused.contains("Source"), refused);
+        var rejected = json(post("/v3/kv/range", "{\"key\" 1}")).get("message").asText();
+        assertTrue(rejected.startsWith("proto: syntax error (line 1:"), rejected);
+        assertFalse(rejected.contains("Source"), rejected);
     }
 
     @Test
-    void requestThatIsTooLong_isRefused() throws Exception {
+    void oversizedRequest_isRejected() throws Exception {
         var large = "{\"key\":\"" + "YWFh".repeat(800_000) + "\"}";
-        var refused = post("/v3/kv/range", large);
-        assertEquals(429, refused.statusCode());
-        assertTrue(refused.body().contains("grpc: received message larger than max"), refused.body());
+        var rejected = post("/v3/kv/range", large);
+        assertEquals(429, rejected.statusCode());
+        assertTrue(rejected.body().contains("grpc: received message larger than max"), rejected.body());
         var endless = post("/v3/kv/range", " ".repeat(9_000_000) + "{}");
         assertEquals(429, endless.statusCode());
     }
 
     @Test
-    void clientLeavesWhileItWaits_theKeyGoes() throws Exception { // spec LK-8
+    void waiterDisconnects_itsKeyIsDeleted() throws Exception { // spec LK-8
         for (int lease = 1; lease <= 2; lease++) post("/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
         var name = "{\"name\":\"" + base64("lock") + "\",\"lease\":";
         assertEquals(200, post("/v3/lock/lock", name + "1}").statusCode());
@@ -185,7 +185,7 @@ class GatewayTest {
     }
 
     @Test
-    void clientCancelsOneCallOfItsConnection_theKeyGoes() throws Exception { // spec LK-8
+    void waiterCancelsItsCall_itsKeyIsDeleted() throws Exception { // spec LK-8
         var lock = "{\"name\":\"" + base64("cancelled") + "\"}";
         post("/v3/lock/lock", lock);
         var second = client.sendAsync(
@@ -196,7 +196,7 @@ class GatewayTest {
     }
 
     @Test
-    void deadline_endsAWait() throws Exception { // spec wire.md §8.5
+    void waitersDeadlineExpires_callFailsAndKeyIsDeleted() throws Exception { // spec wire.md §8.5
         for (int lease = 3; lease <= 4; lease++) post("/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
         var name = "{\"name\":\"" + base64("late") + "\",\"lease\":";
         assertEquals(200, post("/v3/lock/lock", name + "3}").statusCode());
@@ -214,22 +214,22 @@ class GatewayTest {
     /** The statuses are those of etcd 3.7.1. */
     @ParameterizedTest
     @CsvSource({"0S,200", "'',200", "1000000000S,200", "123456789m,200", "-1S,504", "5s,400", "S,400", "1.5S,400"})
-    void timeoutsThatGrpcWouldRefuse(String timeout, int status) throws Exception {
+    void timeoutsInvalidInGrpc_areHandledAsInEtcd(String timeout, int status) throws Exception {
         assertEquals(status, rangeWith("Grpc-Timeout", timeout).statusCode());
     }
 
     @Test
-    void metadataWithoutAName_isRefused() throws Exception {
-        var answer = rangeWith("Grpc-Metadata-", "x");
-        assertEquals(500, answer.statusCode());
-        assertEquals("{\"code\":13,\"message\":\"there is an empty key in the header\"}", answer.body());
+    void metadataWithoutAName_isRejected() throws Exception {
+        var response = rangeWith("Grpc-Metadata-", "x");
+        assertEquals(500, response.statusCode());
+        assertEquals("{\"code\":13,\"message\":\"there is an empty key in the header\"}", response.body());
     }
 
     @Test
     void streamWithoutAMessage_hasNoMetadata() throws Exception {
-        var answer = post("/v3/lease/keepalive", "[]");
-        assertEquals(200, answer.statusCode());
-        assertEquals(Optional.empty(), answer.headers().firstValue("Grpc-Metadata-Content-Type"));
+        var response = post("/v3/lease/keepalive", "[]");
+        assertEquals(200, response.statusCode());
+        assertEquals(Optional.empty(), response.headers().firstValue("Grpc-Metadata-Content-Type"));
     }
 
     private static HttpResponse<String> rangeWith(String header, String value) throws Exception {
@@ -241,7 +241,7 @@ class GatewayTest {
     }
 
     @Test
-    void brokenStreamOfAClient_isNoErrorInTheLog() throws Exception { // spec OP-83
+    void malformedRequestStream_logsNoError() throws Exception { // spec OP-83
         var root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         var lines = new ListAppender<ILoggingEvent>();
         lines.list = new CopyOnWriteArrayList<>();

@@ -80,7 +80,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void javasClient_staysWithHttp1() throws Exception { // spec wire.md §9
+    void h2cUpgradeRequest_staysOnHttp1() throws Exception { // spec wire.md §9
         var response = send(HttpClient.Version.HTTP_2, "127.0.0.1", "GET", "/health");
         assertEquals(HttpClient.Version.HTTP_1_1, response.version());
         assertEquals("{\"health\":\"true\",\"reason\":\"\"}", response.body()); // spec OP-72
@@ -95,7 +95,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void healthUnderAnAlarm_isBadUnlessExcluded() throws Exception { // spec OP-71, OP-72, OP-74
+    void activeAlarm_failsHealthUnlessExcluded() throws Exception { // spec OP-71, OP-72, OP-74
         alarm(AlarmRequest.AlarmAction.ACTIVATE, AlarmType.NOSPACE);
         try {
             var bad = get("/health");
@@ -150,7 +150,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void probes_shortAndVerbose() throws Exception { // spec OP-73
+    void probes_supportVerboseAndExclude() throws Exception { // spec OP-73
         assertEquals("ok\n", get("/livez").body());
         var ready = get("/readyz?verbose");
         assertEquals(200, ready.statusCode());
@@ -171,7 +171,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void version_tellsServerClusterAndStorage() throws Exception { // spec operations.md §7.2
+    void version_reportsServerClusterAndStorage() throws Exception { // spec operations.md §7.2
         TestServer.await(
                 "the cluster version is decided",
                 () -> server.member().state().members().clusterVersion() != null);
@@ -181,7 +181,7 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void metrics_areWhatTheNodeShows() throws Exception {
+    void metrics_servesTheExposition() throws Exception {
         var response = get("/metrics");
         assertEquals("etcd_server_has_leader 1\n", response.body());
         var zipped = send("GET", "/metrics", "Accept-Encoding", "gzip");
@@ -189,21 +189,21 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void otherPathsAndMethods() throws Exception { // spec OP-70, wire.md §9
+    void unknownPathOrMethod_is404Or405() throws Exception { // spec OP-70, wire.md §9
         for (var path : new String[] {"/", "/v2/keys", "/config"}) {
             var missing = get(path);
             assertEquals(404, missing.statusCode());
             assertEquals("404 page not found\n", missing.body());
         }
         for (var path : new String[] {"/health", "/version", "/livez", "/readyz"}) {
-            var refused = send("POST", path);
-            assertEquals(405, refused.statusCode());
-            assertEquals("GET", refused.headers().firstValue("allow").orElse(""));
+            var rejected = send("POST", path);
+            assertEquals(405, rejected.statusCode());
+            assertEquals("GET", rejected.headers().firstValue("allow").orElse(""));
         }
     }
 
     @Test
-    void cors_listedOriginsOnly() throws Exception { // spec OP-77
+    void cors_allowsOnlyListedOrigins() throws Exception { // spec OP-77
         var listed = send("GET", "/health", "Origin", "http://good.example");
         assertEquals(
                 "http://good.example",
@@ -220,9 +220,9 @@ class HttpEndpointsTest {
 
     @Test
     void hostNotInWhitelist_isMisdirected() throws Exception { // spec OP-78
-        var refused = send(HttpClient.Version.HTTP_1_1, "localhost", "GET", "/health");
-        assertEquals(421, refused.statusCode());
-        assertTrue(refused.body().contains("CVE-2018-5702"), refused.body());
+        var rejected = send(HttpClient.Version.HTTP_1_1, "localhost", "GET", "/health");
+        assertEquals(421, rejected.statusCode());
+        assertTrue(rejected.body().contains("CVE-2018-5702"), rejected.body());
     }
 
     @Test
@@ -230,23 +230,23 @@ class HttpEndpointsTest {
         var large = PutRequest.newBuilder()
                 .setValue(TestServer.bytes("v".repeat(5000)))
                 .build();
-        var status = TestServer.refusal(
+        var status = TestServer.errorOf(
                 () -> server.call("grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", large, large));
         assertTrue(status.startsWith("RESOURCE_EXHAUSTED grpc: received message larger than max"), status);
     }
 
     @Test
     void reflection_namesTheServices() throws Exception { // spec MD-6
-        var answers = new ReceivedResponses<Empty, Empty>();
+        var responses = new ReceivedResponses<Empty, Empty>();
         var requests = StreamCallsTest.bidi(
                 server.channel(),
                 "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
                 Empty.getDefaultInstance(),
                 Empty.getDefaultInstance(),
-                answers);
+                responses);
         requests.onNext(Empty.parseFrom(new byte[] {0x3a, 0})); // list_services
-        var names = new String(answers.next().toByteArray(), StandardCharsets.ISO_8859_1);
+        var names = new String(responses.next().toByteArray(), StandardCharsets.ISO_8859_1);
         assertTrue(names.contains("etcdserverpb.KV") && names.contains("grpc.health.v1.Health"), names);
-        answers.cancel();
+        responses.cancel();
     }
 }

@@ -60,8 +60,8 @@ class LargeResponseTest {
     }
 
     /** Leaves so many bytes of a share free. */
-    private void exhaust(MemoryBudgets.Budget holder, long freeBytes) {
-        var share = server.member().memory().of(holder);
+    private void exhaust(MemoryBudgets.Budget budget, long freeBytes) {
+        var share = server.member().memory().of(budget);
         share.acquire(share.limitBytes() - freeBytes);
     }
 
@@ -112,12 +112,12 @@ class LargeResponseTest {
         exhaust(MemoryBudgets.Budget.REPLIES, 100_000);
         assertEquals(
                 "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
-                TestServer.refusal(() -> calls.delete(DELETE_ALL)));
+                TestServer.errorOf(() -> calls.delete(DELETE_ALL)));
         assertEquals(0, calls.range(ALL).getCount());
     }
 
     @Test
-    void noMemoryForResponses_aWriteWithASmallResponseIsStillAnswered() {
+    void noMemoryForResponses_smallWriteResponseIsStillSent() {
         calls.put("small", "old");
         exhaust(MemoryBudgets.Budget.REPLIES, 0);
         var put = PutRequest.newBuilder().setKey(bytes("small")).setPrevKv(true);
@@ -132,18 +132,18 @@ class LargeResponseTest {
             txn.addSuccess(RequestOp.newBuilder()
                     .setRequestRange(RangeRequest.newBuilder().setKey(bytes("k" + i))));
         }
-        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> calls.txn(txn.build())));
+        assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> calls.txn(txn.build())));
         var stream = TestServer.unary("etcdserverpb.KV/RangeStream", ALL, RangeStreamResponse.getDefaultInstance());
-        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> ClientCalls.blockingServerStreamingCall(
+        assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> ClientCalls.blockingServerStreamingCall(
                         server.channel(), stream, CallOptions.DEFAULT, ALL)
                 .next()));
     }
 
     @Test
-    void waitingRequests_countInBytes_butStatusIsAlwaysServed() {
+    void callBudgetExhausted_rejectsRequestsButServesStatus() {
         exhaust(MemoryBudgets.Budget.CALLS, 10_000);
         assertEquals(0, calls.get("short").getCount());
-        assertEquals(TOO_MANY_REQUESTS, TestServer.refusal(() -> calls.get("long".repeat(10_000))));
+        assertEquals(TOO_MANY_REQUESTS, TestServer.errorOf(() -> calls.get("long".repeat(10_000))));
         server.member().memory().of(MemoryBudgets.Budget.CALLS).acquire(10_000);
         var request = StatusRequest.getDefaultInstance();
         var status = TestServer.unary("etcdserverpb.Maintenance/Status", request, StatusResponse.getDefaultInstance());

@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.bytes;
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,7 +59,7 @@ class LearnerTest {
                 .setIsLearner(true)
                 .build();
         var added = server.call("etcdserverpb.Cluster/MemberAdd", request, MemberAddResponse.getDefaultInstance());
-        view.join().pretendToBe(added.getMember().getID());
+        view.join().impersonate(added.getMember().getID());
     }
 
     @AfterAll
@@ -81,14 +81,14 @@ class LearnerTest {
 
     @ParameterizedTest
     @MethodSource("everythingElse")
-    void everyOtherCall_isRefused(MethodDescriptor method) {
+    void everyOtherCall_isRejected(MethodDescriptor method) {
         var name = method.getService().getFullName() + "/" + method.getName();
         var none = Empty.getDefaultInstance(); // an empty message parses as any request
         var called = TestServer.method(MethodType.SERVER_STREAMING, name, none, none);
         var options = CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS);
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: rpc not supported for learner",
-                refusal(() -> ClientCalls.blockingServerStreamingCall(server.channel(), called, options, none)
+                errorOf(() -> ClientCalls.blockingServerStreamingCall(server.channel(), called, options, none)
                         .next()));
     }
 

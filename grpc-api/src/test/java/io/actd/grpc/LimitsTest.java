@@ -49,12 +49,12 @@ class LimitsTest {
 
     private Duration pingTimeout = Duration.ofMinutes(1);
 
-    private final Map<Limit, Integer> met = new ConcurrentHashMap<>();
+    private final Map<Limit, Integer> exceeded = new ConcurrentHashMap<>();
 
     private final ApiMetrics metrics = new ApiMetrics() {
         @Override
-        public void limited(Limit limit) {
-            met.merge(limit, 1, Integer::sum);
+        public void recordLimitExceeded(Limit limit) {
+            exceeded.merge(limit, 1, Integer::sum);
         }
     };
 
@@ -78,7 +78,7 @@ class LimitsTest {
                 defaults.hostWhitelist(),
                 false,
                 true,
-                defaults.login(),
+                defaults.auth(),
                 null);
         return TestServer.start(dir, config, metrics, 2L << 30, api -> api, null, settings);
     }
@@ -112,7 +112,7 @@ class LimitsTest {
         socket.getOutputStream().write(all.toByteArray());
     }
 
-    private static boolean ends(Socket socket) throws IOException {
+    private static boolean awaitClosed(Socket socket) throws IOException {
         try {
             while (socket.getInputStream().read() >= 0) {}
             return true;
@@ -122,7 +122,7 @@ class LimitsTest {
     }
 
     @Test
-    void connections_of_an_address() throws Exception {
+    void tooManyConnectionsFromOneAddress_areRejected() throws Exception {
         try (var server = start(2, "");
                 var first = connect(server);
                 var second = connect(server)) {
@@ -130,9 +130,9 @@ class LimitsTest {
             assertTrue(second.getInputStream().read() >= 0);
             try (var third = new Socket("127.0.0.1", server.port())) {
                 third.setSoTimeout(20_000);
-                assertTrue(ends(third));
+                assertTrue(awaitClosed(third));
             }
-            assertEquals(Map.of(Limit.CONNECTIONS, 1), met);
+            assertEquals(Map.of(Limit.CONNECTIONS, 1), exceeded);
             second.close();
             await("a connection is accepted again", () -> {
                 try (var next = connect(server)) {
@@ -145,7 +145,7 @@ class LimitsTest {
     }
 
     @Test
-    void many_calls_on_one_connection() throws Exception {
+    void manyCallsOnOneConnection_areAllServed() throws Exception {
         try (var server = start(0, "")) {
             var watches = new ArrayList<ReceivedResponses<WatchRequest, WatchResponse>>();
             for (int i = 0; i < 300; i++) {
@@ -158,7 +158,7 @@ class LimitsTest {
     }
 
     @Test
-    void idle_connections_take_little_memory() throws Exception {
+    void idleConnections_useLittleMemory() throws Exception {
         int connections = 200;
         try (var server = start(0, "")) {
             var open = new ArrayList<Socket>();
@@ -184,13 +184,13 @@ class LimitsTest {
     }
 
     @Test
-    void more_calls_than_one_connection_may_have() throws Exception {
+    void tooManyCallsOnOneConnection_areRejected() throws Exception {
         try (var server = start(0, 3, "");
                 var socket = connect(server)) {
             // None of these requests is complete, so all stay open.
             for (int i = 0; i < 10; i++) send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.KV/Put"));
-            for (int refused = 0; refused < 6; refused++) assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
-            await("each rejection is counted", () -> met.getOrDefault(Limit.CALLS, 0) >= 6);
+            for (int rejected = 0; rejected < 6; rejected++) assertEquals(REFUSED_STREAM, next(socket, RST_STREAM)[3]);
+            await("each rejection is counted", () -> exceeded.getOrDefault(Limit.CALLS, 0) >= 6);
             assertEquals(
                     2,
                     new TestCalls(server).put("other", "connection").getHeader().getRevision());
@@ -198,48 +198,48 @@ class LimitsTest {
     }
 
     @Test
-    void frames_that_do_nothing() throws Exception {
+    void pingFlood_closesTheConnection() throws Exception {
         var few = "actd.api.idle-frames-per-second = 5";
         try (var server = start(0, few);
                 var socket = connect(server)) {
             flood(socket, 20, PING, new byte[8]);
-            assertTrue(ends(socket));
-            await("it is counted", () -> met.containsKey(Limit.FRAMES));
+            assertTrue(awaitClosed(socket));
+            await("it is counted", () -> exceeded.containsKey(Limit.FRAMES));
         }
     }
 
     @Test
-    void settings_again_and_again() throws Exception {
+    void settingsFlood_closesTheConnection() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             flood(socket, 1000, SETTINGS, new byte[0]);
-            assertTrue(ends(socket));
-            await("it is counted", () -> met.containsKey(Limit.FRAMES));
+            assertTrue(awaitClosed(socket));
+            await("it is counted", () -> exceeded.containsKey(Limit.FRAMES));
         }
     }
 
     @Test
-    void idle_connections_but_not_quiet_watches() throws Exception {
+    void idleTimeout_closesIdleConnectionsButNotQuietWatches() throws Exception {
         try (var server = start(0, "actd.api.server.idle-timeout = 3 s")) {
-            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
-            assertTrue(answers.next().getCreated());
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k"));
+            assertTrue(responses.next().getCreated());
             try (var socket = connect(server)) {
-                assertTrue(ends(socket));
+                assertTrue(awaitClosed(socket));
             }
-            await("it is counted", () -> met.containsKey(Limit.IDLE));
-            assertTrue(answers.isQuiet());
-            assertEquals(1, met.get(Limit.IDLE));
+            await("it is counted", () -> exceeded.containsKey(Limit.IDLE));
+            assertTrue(responses.isQuiet());
+            assertEquals(1, exceeded.get(Limit.IDLE));
         }
     }
 
     @Test
-    void a_request_that_does_not_come() throws Exception {
+    void incompleteUnaryRequest_timesOutAndFreesItsMemory() throws Exception {
         try (var server = start(0, "actd.api.request-patience = 300 ms");
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
-            await("it is counted", () -> met.containsKey(Limit.BODY));
+            await("it is counted", () -> exceeded.containsKey(Limit.BODY));
             await(
                     "the memory is freed",
                     () -> server.member()
@@ -256,12 +256,12 @@ class LimitsTest {
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
             send(socket, DATA, 0, 1, new byte[] {0, 0, 0, 1, 0, 7}); // 256 bytes are announced
-            await("it is counted", () -> met.containsKey(Limit.BODY));
+            await("it is counted", () -> exceeded.containsKey(Limit.BODY));
         }
     }
 
     @Test
-    void incompleteRequestsOfOneConnection_leaveRoomForOthers() throws Exception {
+    void incompleteRequestsOfOneConnection_doNotStarveOthers() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var requests = server.member().memory().of(MemoryBudgets.Budget.REQUESTS);
@@ -273,15 +273,15 @@ class LimitsTest {
                 send(socket, DATA, 0, 2 * i + 1, incomplete);
             }
             for (int i = 0; i < 50 + 15; i++) next(socket, HEADERS); // all responses begin, and some fail
-            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k".repeat(30_000)));
-            assertTrue(answers.next().getCreated());
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k".repeat(30_000)));
+            assertTrue(responses.next().getCreated());
             requests.release(taken);
         }
     }
 
     @Test
-    void a_request_in_two_reads_holds_up_no_other_call() throws Exception {
+    void partiallyReceivedRequest_blocksNoOtherCall() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var put = PutRequest.newBuilder()
@@ -291,7 +291,7 @@ class LimitsTest {
             byte[] message = TestServer.frame(put).toArray();
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.KV/Put"));
             send(socket, DATA, 0, 1, Arrays.copyOf(message, 10_000));
-            ask(
+            sendRequest(
                     socket,
                     3,
                     "/etcdserverpb.KV/Range",
@@ -314,23 +314,23 @@ class LimitsTest {
     }
 
     @Test
-    void idleStreamsOfOneConnection_areLimited_andLeaveRoomForOthers() throws Exception {
+    void idleStreamsOfOneConnection_doNotStarveOthers() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             memory.acquire(memory.limitBytes() - 400_000);
             for (int i = 0; i < 100; i++)
                 send(socket, HEADERS, 4, 2 * i + 1, headers("/etcdserverpb.Lease/LeaseKeepAlive"));
-            await("it is counted", () -> met.getOrDefault(Limit.MEMORY, 0) >= 50);
-            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
-            assertTrue(answers.next().getCreated());
+            await("it is counted", () -> exceeded.getOrDefault(Limit.MEMORY, 0) >= 50);
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k"));
+            assertTrue(responses.next().getCreated());
         }
     }
 
     /** Unread responses wait in memory up to a limit, and other clients are still served. */
     @Test
-    void answers_that_are_not_read() throws Exception {
+    void unreadLargeResponses_areBounded() throws Exception {
         try (var server = start(0, "")) {
             var calls = new TestCalls(server);
             var large = PutRequest.newBuilder()
@@ -340,34 +340,34 @@ class LimitsTest {
                     .build();
             calls.put(large);
             var get = RangeRequest.newBuilder().setKey(large.getKey()).build();
-            var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
+            var responseMemory = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
             try (var socket = connect(server)) {
-                int asked = (int) (replies.limitBytes() >> 20) + 10;
-                for (int i = 0; i < asked; i++) ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
-                await("most of the memory", () -> replies.usedBytes() > replies.limitBytes() * 2 / 3);
+                int asked = (int) (responseMemory.limitBytes() >> 20) + 10;
+                for (int i = 0; i < asked; i++) sendRequest(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
+                await("most of the memory", () -> responseMemory.usedBytes() > responseMemory.limitBytes() * 2 / 3);
                 assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
-                assertTrue(replies.usedBytes() <= replies.limitBytes());
+                assertTrue(responseMemory.usedBytes() <= responseMemory.limitBytes());
 
-                long rest = replies.limitBytes();
-                replies.acquire(rest);
-                assertEquals("UNKNOWN etcdserver: too many requests", TestServer.refusal(() -> calls.range(get)));
+                long rest = responseMemory.limitBytes();
+                responseMemory.acquire(rest);
+                assertEquals("UNKNOWN etcdserver: too many requests", TestServer.errorOf(() -> calls.range(get)));
                 assertEquals(3, calls.put("small", "v").getHeader().getRevision());
                 assertEquals(1, calls.get("small").getCount());
                 // The command was applied, and only its response is lost.
                 assertEquals(
                         "RESOURCE_EXHAUSTED etcdserver: the write was applied, but its response could not be sent",
-                        TestServer.refusal(() -> calls.put(large)));
+                        TestServer.errorOf(() -> calls.put(large)));
                 assertEquals(4, calls.get("small").getHeader().getRevision());
-                replies.release(rest);
+                responseMemory.release(rest);
             }
-            await("the memory is freed", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> responseMemory.usedBytes() == 0);
             assertEquals(large.getValue(), calls.range(get).getKvs(0).getValue());
-            await("the memory is freed", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> responseMemory.usedBytes() == 0);
         }
     }
 
     @Test
-    void short_answers_that_are_not_read() throws Exception {
+    void unreadSmallResponses_areBounded() throws Exception {
         try (var server = start(0, "")) {
             var calls = new TestCalls(server);
             int length = 30_000;
@@ -376,9 +376,9 @@ class LimitsTest {
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
                 for (int i = 0; i < memory.limitBytes() / length + 20; i++)
-                    ask(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
+                    sendRequest(socket, 2 * i + 1, "/etcdserverpb.KV/Range", get);
                 next(socket, RST_STREAM);
-                assertTrue(met.containsKey(Limit.MEMORY));
+                assertTrue(exceeded.containsKey(Limit.MEMORY));
                 assertEquals(length, calls.range(get).getKvs(0).getValue().size());
             }
             await("the memory is freed", () -> memory.usedBytes() == 0);
@@ -388,7 +388,7 @@ class LimitsTest {
     /** Two values fit one strict response; thirty make a long range, which is sent in parts. */
     @ParameterizedTest
     @ValueSource(ints = {2, 30})
-    void a_large_answer_that_stalls_is_counted_by_its_connection(int values) throws Exception {
+    void stalledLargeResponse_isChargedToItsConnection(int values) throws Exception {
         try (var server = start(0, "actd.api.request-patience = 2 s")) {
             var calls = new TestCalls(server);
             for (int i = 0; i < values; i++) calls.put("k" + i, "v".repeat(100_000));
@@ -398,46 +398,46 @@ class LimitsTest {
                     .build();
             var memory = server.member().memory().of(MemoryBudgets.Budget.CONNECTIONS);
             try (var socket = connect(server)) {
-                ask(socket, 1, "/etcdserverpb.KV/Range", get);
+                sendRequest(socket, 1, "/etcdserverpb.KV/Range", get);
                 await("it is counted", () -> memory.usedBytes() > 30_000);
-                var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
-                assertEquals(values == 2, replies.usedBytes() == 0, "only a long range has more to read");
+                var responseMemory = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
+                assertEquals(values == 2, responseMemory.usedBytes() == 0, "only a long range has more to read");
             }
             await("the memory is freed", () -> memory.usedBytes() == 0);
         }
     }
 
     @Test
-    void a_large_answer_frees_its_memory_when_it_is_sent_or_reset() throws Exception {
+    void largeResponseSentOrReset_freesItsMemory() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             new TestCalls(server).put("k", "v".repeat(100_000));
             var get = RangeRequest.newBuilder().setKey(bytes("k")).build();
-            var replies = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
-            ask(socket, 1, "/etcdserverpb.KV/Range", get);
+            var responseMemory = server.member().memory().of(MemoryBudgets.Budget.REPLIES);
+            sendRequest(socket, 1, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
-            assertTrue(replies.usedBytes() > 100_000);
+            assertTrue(responseMemory.usedBytes() > 100_000);
             send(socket, WINDOW_UPDATE, 0, 0, new byte[] {0, 1, 0, 0});
             send(socket, WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
             next(socket, HEADERS); // the trailers
-            await("the memory is freed", () -> replies.usedBytes() == 0);
+            await("the memory is freed", () -> responseMemory.usedBytes() == 0);
 
-            ask(socket, 3, "/etcdserverpb.KV/Range", get);
+            sendRequest(socket, 3, "/etcdserverpb.KV/Range", get);
             next(socket, HEADERS);
-            assertTrue(replies.usedBytes() > 100_000);
+            assertTrue(responseMemory.usedBytes() > 100_000);
             send(socket, RST_STREAM, 0, 3, new byte[4]);
             send(socket, PING, 0, 0, new byte[8]);
             next(socket, PING);
-            assertEquals(0, replies.usedBytes());
+            assertEquals(0, responseMemory.usedBytes());
         }
     }
 
     @Test
-    void an_answer_keeps_to_the_window_of_its_stream() throws Exception {
+    void smallStreamWindow_isRespected() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             send(socket, SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 3}); // INITIAL_WINDOW_SIZE
-            ask(
+            sendRequest(
                     socket,
                     1,
                     "/etcdserverpb.KV/Range",
@@ -453,23 +453,23 @@ class LimitsTest {
     }
 
     @Test
-    void a_frame_that_is_too_long() throws Exception {
+    void oversizedFrame_closesTheConnection() throws Exception {
         try (var server = start(0, "");
                 var socket = connect(server)) {
             socket.getOutputStream().write(frame(DATA, 0, 1, new byte[(1 << 14) + 1]), 0, 9);
             assertEquals(FRAME_SIZE_ERROR, next(socket, GOAWAY)[7]);
-            assertTrue(ends(socket));
+            assertTrue(awaitClosed(socket));
         }
     }
 
     @Test
-    void a_client_that_answers_no_ping() throws Exception {
+    void unacknowledgedPing_closesTheConnection() throws Exception {
         pingTimeout = Duration.ofMillis(100);
         try (var server = start(0, "");
                 var socket = connect(server)) {
             send(socket, HEADERS, 4, 1, headers("/etcdserverpb.Watch/Watch"));
-            assertTrue(ends(socket));
-            assertEquals(Map.of(Limit.IDLE, 1), met);
+            assertTrue(awaitClosed(socket));
+            assertEquals(Map.of(Limit.IDLE, 1), exceeded);
         }
     }
 
@@ -485,7 +485,7 @@ class LimitsTest {
     }
 
     /** Sends a complete request without reading its response. */
-    private static void ask(Socket socket, int stream, String path, MessageLite request) throws IOException {
+    private static void sendRequest(Socket socket, int stream, String path, MessageLite request) throws IOException {
         send(socket, HEADERS, 4, stream, headers(path));
         send(socket, DATA, 1, stream, TestServer.frame(request).toArray());
     }

@@ -46,12 +46,12 @@ class LongRangeCallTest {
 
     private static List<ByteString> keys(RangeResponse response) {
         var keys = new ArrayList<ByteString>();
-        for (var pair : response.getKvsList()) keys.add(pair.getKey());
+        for (var keyValue : response.getKvsList()) keys.add(keyValue.getKey());
         return keys;
     }
 
     @Test
-    void longRanges_areAnsweredAsAnyOther(@TempDir Path dir) throws Exception { // spec RG-4 to RG-13
+    void longRange_honorsAllRangeOptions(@TempDir Path dir) throws Exception { // spec RG-4 to RG-13
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);
             fill(calls);
@@ -81,20 +81,20 @@ class LongRangeCallTest {
     }
 
     @Test
-    void compactedRevision_refusedBeforeAnythingIsSent(@TempDir Path dir) throws Exception {
+    void compactedRevision_isRejected(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);
             fill(calls);
             calls.compact(10, true);
             assertEquals(
                     "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",
-                    TestServer.refusal(
+                    TestServer.errorOf(
                             () -> calls.range(ALL.clone().setRevision(9).build())));
         }
     }
 
     @Test
-    void clientThatLeavesMidway_holdsNothingUp(@TempDir Path dir) throws Exception {
+    void clientDisconnectsMidway_doesNotBlockCompaction(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir)) {
             var calls = new TestCalls(server);
             fill(calls);

@@ -43,7 +43,7 @@ class MetadataTest {
     static void start(@TempDir Path dir) throws Exception {
         var metrics = new ApiMetrics() {
             @Override
-            public void clientRequest(boolean stream, @Nullable String version) {
+            public void recordClientRequest(boolean stream, @Nullable String version) {
                 REQUESTS.merge((stream ? "stream " : "unary ") + version, 1, Integer::sum);
             }
         };
@@ -56,10 +56,10 @@ class MetadataTest {
     }
 
     /** Everything that a call returns. */
-    private record Seen(List<PutResponse> messages, Set<String> headers, Set<String> trailers, Status status) {}
+    private record CallResult(List<PutResponse> messages, Set<String> headers, Set<String> trailers, Status status) {}
 
-    private static Seen put(PutRequest request) throws Exception {
-        var seen = new CompletableFuture<Seen>();
+    private static CallResult put(PutRequest request) throws Exception {
+        var seen = new CompletableFuture<CallResult>();
         var messages = new ArrayList<PutResponse>();
         var headers = new ArrayList<String>();
         var call = server.channel()
@@ -80,7 +80,7 @@ class MetadataTest {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        seen.complete(new Seen(messages, Set.copyOf(headers), trailers.keys(), status));
+                        seen.complete(new CallResult(messages, Set.copyOf(headers), trailers.keys(), status));
                     }
                 },
                 new Metadata());
@@ -91,24 +91,24 @@ class MetadataTest {
     }
 
     @Test
-    void answer_bringsNoMetadataOfItsOwn() throws Exception { // spec MD-4
+    void response_hasNoCustomMetadata() throws Exception { // spec MD-4
         var seen = put(PutRequest.newBuilder().setKey(bytes("k")).build());
         assertEquals(Status.Code.OK, seen.status().getCode());
         assertEquals(1, seen.messages().size());
-        assertEquals(Set.of(), ours(seen.headers()));
-        assertEquals(Set.of(), ours(seen.trailers()));
+        assertEquals(Set.of(), customHeaders(seen.headers()));
+        assertEquals(Set.of(), customHeaders(seen.trailers()));
     }
 
     @Test
-    void error_carriesNoMessage_soNoHeader() throws Exception { // spec H-3, MD-4
+    void error_hasNoMessageOrCustomTrailers() throws Exception { // spec H-3, MD-4
         var seen = put(PutRequest.getDefaultInstance());
         assertEquals("etcdserver: key is not provided", seen.status().getDescription());
         assertEquals(List.of(), seen.messages());
-        assertEquals(Set.of(), ours(seen.trailers()));
+        assertEquals(Set.of(), customHeaders(seen.trailers()));
     }
 
     /** Removes the standard HTTP headers. */
-    private static Set<String> ours(Set<String> all) {
+    private static Set<String> customHeaders(Set<String> all) {
         var rest = new HashSet<>(all);
         rest.removeAll(Set.of("content-type", "content-length", "date", "server"));
         return rest;
@@ -116,10 +116,10 @@ class MetadataTest {
 
     /** A stock pekko-http server closes the connection beyond 8 192 characters or 64 fields; etcd serves the call. */
     @Test
-    void muchMetadata_isTaken_andAWatchOnTheSameConnectionLivesOn() throws Exception {
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-        StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("watched"));
-        assertTrue(answers.next().getCreated());
+    void largeMetadata_isAcceptedUpToTheLimitAndKeepsTheConnection() throws Exception {
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("watched"));
+        assertTrue(responses.next().getCreated());
 
         var metadata = new Metadata();
         metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(100_000));
@@ -131,15 +131,15 @@ class MetadataTest {
         var put = PutRequest.newBuilder().setKey(bytes("watched")).build();
         var method = TestServer.unary("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
         ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put);
-        assertEquals(1, answers.next().getEventsCount());
+        assertEquals(1, responses.next().getEventsCount());
 
         metadata.put(Metadata.Key.of("x-long", Metadata.ASCII_STRING_MARSHALLER), "v".repeat(2 << 20));
         assertEquals(
                 "RESOURCE_EXHAUSTED actd: received metadata larger than max (2097152 bytes, 250 fields)",
-                TestServer.refusal(() -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put)));
+                TestServer.errorOf(() -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, put)));
         server.call("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
-        assertEquals(1, answers.next().getEventsCount());
-        answers.cancel();
+        assertEquals(1, responses.next().getEventsCount());
+        responses.cancel();
     }
 
     @Test
@@ -155,10 +155,10 @@ class MetadataTest {
         metadata.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.5");
         var versioned =
                 ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-        StreamCallsTest.watch(versioned, answers).onNext(StreamCallsTest.create("k"));
-        assertTrue(answers.next().getCreated());
-        answers.cancel();
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        StreamCallsTest.watch(versioned, responses).onNext(StreamCallsTest.create("k"));
+        assertTrue(responses.next().getCreated());
+        responses.cancel();
         assertEquals(1, REQUESTS.get("stream 3.5"));
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The OpenAPI document, read by a library that checks the format. */
 class OpenApiTest {
     @Test
-    void document_isSoundAndSaysWhatIsServed(@TempDir Path dir) throws Exception {
+    void document_isValidAndDescribesPut(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir);
                 var client = HttpClient.newHttpClient()) {
             var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/openapi.json"));

@@ -21,24 +21,24 @@ class ReadLatencyMetricsTest {
     private final List<String> reported = new CopyOnWriteArrayList<>();
     private final ApiMetrics metrics = new ApiMetrics() {
         @Override
-        public void ranged(boolean success, long nanos) {
+        public void recordRange(boolean success, long nanos) {
             reported.add("range " + success);
         }
 
         @Override
-        public void hashed(boolean upToRevision, long nanos) {
+        public void recordHash(boolean upToRevision, long nanos) {
             reported.add("hash " + upToRevision);
         }
     };
 
     @Test
-    void readsAreReported(@TempDir Path dir) throws Exception {
+    void rangesAndHashes_areRecordedOnce(@TempDir Path dir) throws Exception {
         try (var server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), metrics, 2L << 30, api -> api)) {
             var calls = new TestCalls(server);
             calls.get("k");
             var range = RangeRequest.newBuilder().setKey(bytes("k"));
             calls.range(range.setSerializable(true).build());
-            TestServer.refusal(() -> calls.range(range.setRevision(99).build()));
+            TestServer.errorOf(() -> calls.range(range.setRevision(99).build()));
             server.call(
                     "etcdserverpb.Maintenance/Hash",
                     HashRequest.getDefaultInstance(),

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Collects the responses of a stream and its final status. */
 public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, R> {
-    private final LinkedBlockingQueue<R> answers = new LinkedBlockingQueue<>();
-    private final CompletableFuture<Status> ended = new CompletableFuture<>();
+    private final LinkedBlockingQueue<R> responses = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Status> terminated = new CompletableFuture<>();
     private final CompletableFuture<ClientCallStreamObserver<Q>> call = new CompletableFuture<>();
 
     @Override
@@ -21,33 +21,33 @@ public final class ReceivedResponses<Q, R> implements ClientResponseObserver<Q, 
     }
 
     @Override
-    public void onNext(R answer) {
-        answers.add(answer);
+    public void onNext(R response) {
+        responses.add(response);
     }
 
     @Override
     public void onError(Throwable failure) {
-        ended.complete(Status.fromThrowable(failure));
+        terminated.complete(Status.fromThrowable(failure));
     }
 
     @Override
     public void onCompleted() {
-        ended.complete(Status.OK);
+        terminated.complete(Status.OK);
     }
 
     public R next() throws InterruptedException {
-        var answer = answers.poll(20, TimeUnit.SECONDS);
-        assertNotNull(answer, () -> "no response; final status: " + ended.getNow(null));
-        return answer;
+        var response = responses.poll(20, TimeUnit.SECONDS);
+        assertNotNull(response, () -> "no response; final status: " + terminated.getNow(null));
+        return response;
     }
 
     public boolean isQuiet() {
-        return answers.isEmpty() && !ended.isDone();
+        return responses.isEmpty() && !terminated.isDone();
     }
 
     /** The status as {@code CODE text}. */
     public String status() throws Exception {
-        var status = ended.get(20, TimeUnit.SECONDS);
+        var status = terminated.get(20, TimeUnit.SECONDS);
         return status.getCode() + " " + status.getDescription();
     }
 

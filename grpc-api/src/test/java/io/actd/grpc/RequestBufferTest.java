@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestBufferTest {
     @Test
-    void chunksOfOneByte_countWithTheirObjects_untilTheyAreTaken() {
+    void oneByteChunks_areChargedWithOverheadUntilTaken() {
         var memory = MemoryBudgets.unlimited();
         var buffer = new RequestBuffer(memory);
         for (int i = 0; i < 1000; i++) buffer.add(ByteString.fromInts(i));

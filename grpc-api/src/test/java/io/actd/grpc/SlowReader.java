@@ -19,8 +19,9 @@ final class SlowReader implements ClientResponseObserver<WatchRequest, WatchResp
     }
 
     @Override
-    public void onNext(WatchResponse answer) {
-        for (var event : answer.getEventsList()) lastRevision.set(event.getKv().getModRevision());
+    public void onNext(WatchResponse response) {
+        for (var event : response.getEventsList())
+            lastRevision.set(event.getKv().getModRevision());
     }
 
     @Override
@@ -33,11 +34,11 @@ final class SlowReader implements ClientResponseObserver<WatchRequest, WatchResp
         // No test looks at this.
     }
 
-    boolean sees(long revision) {
+    boolean hasReceived(long revision) {
         return lastRevision.get() >= revision;
     }
 
-    void readOn() {
+    void resume() {
         call.join().request(Integer.MAX_VALUE);
     }
 

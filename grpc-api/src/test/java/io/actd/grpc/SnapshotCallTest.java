@@ -77,18 +77,18 @@ class SnapshotCallTest {
         return file;
     }
 
-    private static TreeMap<ByteString, ByteString> rows(Path file, String bucket) {
-        var rows = new TreeMap<ByteString, ByteString>(ByteString.unsignedLexicographicalComparator());
+    private static TreeMap<ByteString, ByteString> records(Path file, String bucket) {
+        var records = new TreeMap<ByteString, ByteString>(ByteString.unsignedLexicographicalComparator());
         try (var open = BoltFile.open(file)) {
-            open.read(bucket, (key, value) -> rows.put(ByteString.copyFrom(key), ByteString.copyFrom(value)));
+            open.read(bucket, (key, value) -> records.put(ByteString.copyFrom(key), ByteString.copyFrom(value)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return rows;
+        return records;
     }
 
     @Test
-    void snapshot_holdsWhatWasAnsweredBefore_howeverLong() throws Exception {
+    void snapshot_containsEveryAcknowledgedWrite() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             var calls = new TestCalls(server);
             for (int round = 0; round < 30; round++) {
@@ -99,43 +99,45 @@ class SnapshotCallTest {
                         .build());
                 if (round % 7 == 0) {
                     // One record per revision, including the Put that was just acknowledged.
-                    assertEquals(round + 1, rows(save(snapshot(server)), "key").size());
+                    assertEquals(
+                            round + 1, records(save(snapshot(server)), "key").size());
                 }
             }
-            assertEquals(1, rows(save(snapshot(server)), "members").size());
-            assertEquals(bytes("3.7.0"), rows(save(snapshot(server)), "cluster").get(bytes("clusterVersion")));
+            assertEquals(1, records(save(snapshot(server)), "members").size());
+            assertEquals(
+                    bytes("3.7.0"), records(save(snapshot(server)), "cluster").get(bytes("clusterVersion")));
         }
     }
 
     /** Its length is announced before it is read; so keys written or compacted meanwhile must not change it. */
     @Test
-    void snapshot_isWhole_whileKeysAreWrittenAndCompacted() throws Exception {
+    void concurrentWritesAndCompactions_snapshotIsIntact() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             var calls = new TestCalls(server);
-            var ending = new AtomicBoolean();
+            var stopping = new AtomicBoolean();
             var writer = Thread.ofPlatform().start(() -> {
-                for (int i = 0; !ending.get(); i++) {
+                for (int i = 0; !stopping.get(); i++) {
                     calls.put("k" + i % 50, "v".repeat(i % 3000));
                     if (i % 100 == 99) calls.compact(i - 20, false);
                 }
             });
             try {
                 for (int round = 0; round < 25; round++) {
-                    var rows = rows(save(snapshot(server)), "key");
-                    var next = rows(save(snapshot(server)), "key");
-                    assertTrue(rows.isEmpty()
-                            || ByteString.unsignedLexicographicalComparator().compare(rows.lastKey(), next.lastKey())
+                    var records = records(save(snapshot(server)), "key");
+                    var next = records(save(snapshot(server)), "key");
+                    assertTrue(records.isEmpty()
+                            || ByteString.unsignedLexicographicalComparator().compare(records.lastKey(), next.lastKey())
                                     <= 0);
                 }
             } finally {
-                ending.set(true);
+                stopping.set(true);
                 writer.join();
             }
         }
     }
 
     @Test
-    void clientsThatLeave_holdNothing() throws Exception {
+    void clientsDisconnect_memoryIsFreed() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             var calls = new TestCalls(server);
             var value = ByteString.copyFrom(new byte[1 << 20]);
@@ -145,7 +147,8 @@ class SnapshotCallTest {
                         .setValue(value)
                         .build());
             }
-            var replies = server.member().memory().of(io.actd.persistence.environment.MemoryBudgets.Budget.REPLIES);
+            var responseMemory =
+                    server.member().memory().of(io.actd.persistence.environment.MemoryBudgets.Budget.REPLIES);
             var open = new ArrayList<io.grpc.ManagedChannel>();
             for (int i = 0; i < 5; i++) {
                 var channel = server.newChannel();
@@ -154,14 +157,14 @@ class SnapshotCallTest {
                                 channel, SNAPSHOT, CallOptions.DEFAULT, SnapshotRequest.getDefaultInstance())
                         .next();
             }
-            assertTrue(replies.usedBytes() > 0);
+            assertTrue(responseMemory.usedBytes() > 0);
             open.forEach(io.grpc.ManagedChannel::shutdownNow);
-            TestServer.await("all memory is freed", () -> replies.usedBytes() == 0);
+            TestServer.await("all memory is freed", () -> responseMemory.usedBytes() == 0);
         }
     }
 
     @Test
-    void onlyRoot_mayTakeOne() throws Exception { // requires the root role
+    void anonymousCallerWithAuthEnabled_isRejected() throws Exception { // requires the root role
         try (var server = TestServer.start(directory.resolve("member"))) {
             server.call(
                     "etcdserverpb.Auth/UserAdd",
@@ -185,17 +188,17 @@ class SnapshotCallTest {
                     "etcdserverpb.Auth/AuthEnable",
                     AuthEnableRequest.getDefaultInstance(),
                     AuthEnableResponse.getDefaultInstance());
-            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", TestServer.refusal(() -> snapshot(server)
+            assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", TestServer.errorOf(() -> snapshot(server)
                     .next()));
         }
     }
 
     @Test
-    void manySnapshots_atOnce() throws Exception {
+    void concurrentSnapshots_areAllComplete() throws Exception {
         try (var server = TestServer.start(directory.resolve("member"))) {
             new TestCalls(server).put("k", "v");
             var all = List.of(snapshot(server), snapshot(server), snapshot(server), snapshot(server));
-            for (var each : all) assertEquals(1, rows(save(each), "key").size());
+            for (var each : all) assertEquals(1, records(save(each), "key").size());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.await;
 import static io.actd.grpc.TestServer.bytes;
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,7 +111,7 @@ class StateLimitsTest {
     }
 
     @Test
-    void usersFillTheirShare_keysAreStillWritten_andDeleteFreesIt() {
+    void usersFillTheirShare_putsSucceedAndDeleteFreesIt() {
         assertEquals(AUTH_FULL, firstError(Budget.AUTH, this::addUser));
         calls.put("key", "value");
         call("Auth/UserDelete", AuthUserDeleteRequest.newBuilder().setName(0 + LONG));
@@ -119,7 +119,7 @@ class StateLimitsTest {
     }
 
     @Test
-    void rolesFillTheirShare() {
+    void rolesFillTheirShare_roleAddIsRejected() {
         assertEquals(AUTH_FULL, firstError(Budget.AUTH, i -> addRole(i + LONG)));
     }
 
@@ -159,14 +159,14 @@ class StateLimitsTest {
         var add = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs(url);
         var update =
                 MemberUpdateRequest.newBuilder().setID(TestServer.MEMBER_ID).addPeerURLs(url);
-        assertEquals(invalid, refusal(() -> call("Cluster/MemberAdd", add)));
-        assertEquals(invalid, refusal(() -> call("Cluster/MemberUpdate", update)));
+        assertEquals(invalid, errorOf(() -> call("Cluster/MemberAdd", add)));
+        assertEquals(invalid, errorOf(() -> call("Cluster/MemberUpdate", update)));
     }
 
     /** Repeats a request until it fails, which must be when more than half of the share is used, and not more than all. */
-    private String firstError(Budget holder, IntConsumer request) {
-        var error = refusal(() -> IntStream.range(0, 100).forEach(request));
-        var share = memory.of(holder);
+    private String firstError(Budget budget, IntConsumer request) {
+        var error = errorOf(() -> IntStream.range(0, 100).forEach(request));
+        var share = memory.of(budget);
         assertEquals(0.75, (double) share.usedBytes() / share.limitBytes(), 0.25);
         return error;
     }

@@ -49,27 +49,28 @@ class StreamCallsTest {
         server.close();
     }
 
-    static StreamObserver<WatchRequest> watch(Channel channel, ReceivedResponses<WatchRequest, WatchResponse> answers) {
+    static StreamObserver<WatchRequest> watch(
+            Channel channel, ReceivedResponses<WatchRequest, WatchResponse> responses) {
         return bidi(
                 channel,
                 "etcdserverpb.Watch/Watch",
                 WatchRequest.getDefaultInstance(),
                 WatchResponse.getDefaultInstance(),
-                answers);
+                responses);
     }
 
     static <Q extends Message, R extends Message> StreamObserver<Q> bidi(
-            Channel channel, String method, Q requestType, R responseType, ReceivedResponses<Q, R> answers) {
+            Channel channel, String method, Q requestType, R responseType, ReceivedResponses<Q, R> responses) {
         var descriptor = TestServer.method(MethodType.BIDI_STREAMING, method, requestType, responseType);
-        return ClientCalls.asyncBidiStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), answers);
+        return ClientCalls.asyncBidiStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), responses);
     }
 
     static <Q extends Message, R extends Message> ReceivedResponses<Q, R> serverStream(
             Channel channel, String method, Q request, R responseType) {
-        var answers = new ReceivedResponses<Q, R>();
+        var responses = new ReceivedResponses<Q, R>();
         var descriptor = TestServer.method(MethodType.SERVER_STREAMING, method, request, responseType);
-        ClientCalls.asyncServerStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), request, answers);
-        return answers;
+        ClientCalls.asyncServerStreamingCall(channel.newCall(descriptor, CallOptions.DEFAULT), request, responses);
+        return responses;
     }
 
     static WatchRequest create(String key) {
@@ -80,129 +81,130 @@ class StreamCallsTest {
 
     @Test
     void watch_createdThenEventsThenCanceled() throws Exception { // spec W-6, W-11, W-27
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-        var requests = watch(server.channel(), answers);
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        var requests = watch(server.channel(), responses);
         requests.onNext(create("w1"));
-        assertTrue(answers.next().getCreated());
+        assertTrue(responses.next().getCreated());
         long revision = calls.put("w1", "v").getHeader().getRevision();
-        var events = answers.next();
+        var events = responses.next();
         assertEquals(revision, events.getHeader().getRevision());
         assertEquals(Event.EventType.PUT, events.getEvents(0).getType());
         requests.onNext(WatchRequest.newBuilder()
                 .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0))
                 .build());
-        assertTrue(answers.next().getCanceled());
-        answers.cancel();
+        assertTrue(responses.next().getCanceled());
+        responses.cancel();
     }
 
     @Test
-    void watchAfterHalfClose_goesOn() throws Exception { // spec W-34
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-        var requests = watch(server.channel(), answers);
+    void watchAfterHalfClose_keepsDeliveringEvents() throws Exception { // spec W-34
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        var requests = watch(server.channel(), responses);
         requests.onNext(create("w2"));
-        assertTrue(answers.next().getCreated());
+        assertTrue(responses.next().getCreated());
         requests.onCompleted();
         for (int i = 0; i < 3; i++) {
             calls.put("w2", "v" + i);
-            assertEquals("v" + i, answers.next().getEvents(0).getKv().getValue().toStringUtf8());
+            assertEquals(
+                    "v" + i, responses.next().getEvents(0).getKv().getValue().toStringUtf8());
         }
-        assertTrue(answers.isQuiet());
-        answers.cancel();
+        assertTrue(responses.isQuiet());
+        responses.cancel();
     }
 
     @Test
     void manyWatchesOnOneStream_allCreatedInOrder() throws Exception { // spec W-2, W-4
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-        var requests = watch(server.channel(), answers);
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+        var requests = watch(server.channel(), responses);
         for (int i = 0; i < 500; i++) requests.onNext(create("w3-" + i));
-        for (int i = 0; i < 500; i++) assertEquals(i, answers.next().getWatchId());
-        answers.cancel();
+        for (int i = 0; i < 500; i++) assertEquals(i, responses.next().getWatchId());
+        responses.cancel();
     }
 
     @Test
     void thousandsOfWatchesOpenedAndCancelled_leaveConnectionAndOthersUnharmed() throws Exception {
-        var witness = new ReceivedResponses<WatchRequest, WatchResponse>();
-        watch(server.channel(), witness).onNext(create("witness"));
-        assertTrue(witness.next().getCreated());
+        var otherWatch = new ReceivedResponses<WatchRequest, WatchResponse>();
+        watch(server.channel(), otherWatch).onNext(create("witness"));
+        assertTrue(otherWatch.next().getCreated());
         var open = new ArrayList<ReceivedResponses<WatchRequest, WatchResponse>>();
         for (int round = 0; round < 15; round++) {
             for (int i = 0; i < 200; i++) {
-                var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-                watch(server.channel(), answers).onNext(create("many"));
-                open.add(answers);
+                var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+                watch(server.channel(), responses).onNext(create("many"));
+                open.add(responses);
             }
             // Some are cancelled before their first response, some after.
             if (round % 2 == 0)
-                for (var answers : open) assertTrue(answers.next().getCreated());
+                for (var responses : open) assertTrue(responses.next().getCreated());
             open.forEach(ReceivedResponses::cancel);
             open.clear();
             calls.put("other", "fine");
         }
         long revision = calls.put("witness", "still").getHeader().getRevision();
-        assertEquals(revision, witness.next().getHeader().getRevision());
-        assertTrue(witness.isQuiet());
-        witness.cancel();
+        assertEquals(revision, otherWatch.next().getHeader().getRevision());
+        assertTrue(otherWatch.isQuiet());
+        otherWatch.cancel();
     }
 
     @Test
-    void garbageInAWatch_endsItAlone() throws Exception {
-        var witness = new ReceivedResponses<WatchRequest, WatchResponse>();
-        watch(server.channel(), witness).onNext(create("g"));
-        assertTrue(witness.next().getCreated());
-        var answers = new ReceivedResponses<PutRequest, WatchResponse>();
+    void garbageInAWatch_failsOnlyThatStream() throws Exception {
+        var otherWatch = new ReceivedResponses<WatchRequest, WatchResponse>();
+        watch(server.channel(), otherWatch).onNext(create("g"));
+        assertTrue(otherWatch.next().getCreated());
+        var responses = new ReceivedResponses<PutRequest, WatchResponse>();
         // A string where the server expects a message of several levels.
         bidi(
                         server.channel(),
                         "etcdserverpb.Watch/Watch",
                         PutRequest.getDefaultInstance(),
                         WatchResponse.getDefaultInstance(),
-                        answers)
+                        responses)
                 .onNext(PutRequest.newBuilder()
                         .setKey(ByteString.copyFrom(new byte[] {-1, -1, -1}))
                         .build());
-        assertTrue(answers.status().startsWith("INTERNAL grpc: error unmarshalling request"), answers.status());
+        assertTrue(responses.status().startsWith("INTERNAL grpc: error unmarshalling request"), responses.status());
         calls.put("g", "v");
-        assertEquals(1, witness.next().getEventsCount());
-        witness.cancel();
+        assertEquals(1, otherWatch.next().getEventsCount());
+        otherWatch.cancel();
     }
 
     @Test
-    void oversizedWatchRequest_isToldWhy() throws Exception {
-        var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
+    void oversizedWatchRequest_failsWithResourceExhausted() throws Exception {
+        var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
         var key = ByteString.copyFrom(new byte[3_000_000]);
-        watch(server.channel(), answers)
+        watch(server.channel(), responses)
                 .onNext(WatchRequest.newBuilder()
                         .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
                         .build());
         assertTrue(
-                answers.status().startsWith("RESOURCE_EXHAUSTED grpc: received message larger than max ("),
-                answers.status());
+                responses.status().startsWith("RESOURCE_EXHAUSTED grpc: received message larger than max ("),
+                responses.status());
     }
 
     @Test
-    void keepAlives_areAnsweredInOrderAndEndWithTheClient() throws Exception { // spec L-10, L-11, L-15
+    void keepAlives_areServedInOrderUntilHalfClose() throws Exception { // spec L-10, L-11, L-15
         long id = calls.grant(60, 0).getID();
-        var answers = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
+        var responses = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
         var requests = bidi(
                 server.channel(),
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance(),
-                answers);
+                responses);
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(4711).build());
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         requests.onCompleted();
-        assertEquals(60, answers.next().getTTL());
-        var unknown = answers.next();
+        assertEquals(60, responses.next().getTTL());
+        var unknown = responses.next();
         assertEquals(0, unknown.getTTL());
         assertEquals(4711, unknown.getID());
-        assertEquals(60, answers.next().getTTL());
-        assertEquals("OK null", answers.status());
+        assertEquals(60, responses.next().getTTL());
+        assertEquals("OK null", responses.status());
     }
 
     @Test
-    void rangeStream_mergesToTheUnaryAnswer() throws Exception { // spec RS-1, RS-3, RS-4, RS-7
+    void rangeStream_mergesToTheUnaryResponse() throws Exception { // spec RS-1, RS-3, RS-4, RS-7
         var value = "x".repeat(2_000);
         for (int i = 0; i < 700; i++) calls.put("r%04d".formatted(i), value);
         for (long limit : new long[] {0, 5, 10, 333, 700, 1000}) {
@@ -246,20 +248,20 @@ class StreamCallsTest {
     }
 
     private static RangeResponse merged(RangeRequest request) throws Exception {
-        var answers = rangeStream(request);
+        var responses = rangeStream(request);
         var merged = RangeResponse.newBuilder();
         boolean last = false;
         while (!last) {
-            var chunk = answers.next().getRangeResponse();
+            var chunk = responses.next().getRangeResponse();
             merged.mergeFrom(chunk);
             last = chunk.hasHeader();
         }
-        assertEquals("OK null", answers.status());
+        assertEquals("OK null", responses.status());
         return merged.build();
     }
 
     @Test
-    void rangeStreamOfWhatItCanNot_isUnimplemented() throws Exception { // spec RS-2
+    void unsupportedOrInvalidRangeStream_isRejected() throws Exception { // spec RS-2
         var range = RangeRequest.newBuilder().setKey(bytes("r")).build();
         var descending =
                 range.toBuilder().setSortOrder(RangeRequest.SortOrder.DESCEND).build();
@@ -281,18 +283,18 @@ class StreamCallsTest {
 
     @Test
     void healthWatch_saysServingAndStaysOpen() throws Exception { // spec MD-5
-        var answers = serverStream(
+        var responses = serverStream(
                 server.channel(),
                 "grpc.health.v1.Health/Watch",
                 HealthCheckRequest.getDefaultInstance(),
                 HealthCheckResponse.getDefaultInstance());
-        assertEquals(HealthCheckResponse.ServingStatus.SERVING, answers.next().getStatus());
-        assertTrue(answers.isQuiet());
-        answers.cancel();
+        assertEquals(HealthCheckResponse.ServingStatus.SERVING, responses.next().getStatus());
+        assertTrue(responses.isQuiet());
+        responses.cancel();
     }
 
     @Test
-    void slowReaderOfAWatch_holdsUpNobody() throws Exception { // spec W-32
+    void slowWatchReader_doesNotBlockWritesAndCatchesUp() throws Exception { // spec W-32
         var slow = new SlowReader();
         var descriptor = TestServer.method(
                 MethodType.BIDI_STREAMING,
@@ -307,9 +309,9 @@ class StreamCallsTest {
                 .mapToLong(i -> calls.put("slow", value).getHeader().getRevision())
                 .max()
                 .orElseThrow();
-        assertFalse(slow.sees(last));
-        slow.readOn();
-        TestServer.await("the slow reader catches up", () -> slow.sees(last));
+        assertFalse(slow.hasReceived(last));
+        slow.resume();
+        TestServer.await("the slow reader catches up", () -> slow.hasReceived(last));
         slow.cancel();
     }
 }

@@ -235,7 +235,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Returns the status that the call fails with, as {@code CODE text}. */
-    public static String refusal(Runnable call) {
+    public static String errorOf(Runnable call) {
         try {
             call.run();
         } catch (StatusRuntimeException e) {

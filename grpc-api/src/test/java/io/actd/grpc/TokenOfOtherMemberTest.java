@@ -28,49 +28,49 @@ class TokenOfOtherMemberTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
-    void watchWaitsUntilTheLoginIsKnown(@TempDir Path dir) throws Exception {
-        var pretending = new AtomicReference<@Nullable FaultInjectingMember>();
+    void tokenNotYetApplied_watchWaitsForIt(@TempDir Path dir) throws Exception {
+        var faulty = new AtomicReference<@Nullable FaultInjectingMember>();
         try (var server = TestServer.start(dir, ApiConfig.defaults("3.6.0"), ApiMetrics.NONE, 2L << 30, api -> {
             var behind = new FaultInjectingMember(api);
-            pretending.set(behind);
+            faulty.set(behind);
             return behind;
         })) {
-            var member = Objects.requireNonNull(pretending.get());
+            var member = Objects.requireNonNull(faulty.get());
             TestServer.await(
                     "the cluster version is decided",
                     () -> member.state().members().clusterVersion() != null);
-            ask(server, "/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}", "");
-            ask(server, "/v3/auth/role/add", "{\"name\":\"root\"}", "");
-            ask(server, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", "");
-            ask(server, "/v3/auth/enable", "{}", "");
+            sendRequest(server, "/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}", "");
+            sendRequest(server, "/v3/auth/role/add", "{\"name\":\"root\"}", "");
+            sendRequest(server, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", "");
+            sendRequest(server, "/v3/auth/enable", "{}", "");
 
             // A login does not fail because the leader changes.
             member.changeLeader();
-            ask(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
+            sendRequest(server, "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
 
             var login = InternalAuthenticateRequest.newBuilder().setName("root").setSimpleToken("later");
-            member.misses(Command.of(InternalRaftRequest.newBuilder()
+            member.delayUntilNextRead(Command.of(InternalRaftRequest.newBuilder()
                     .setHeader(RequestHeader.newBuilder().setID(member.nextRequestId()))
                     .setAuthenticate(login)
                     .build()));
             var token = "later." + (member.state().appliedIndex() + 1);
-            var created = ask(server, "/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}", token);
+            var created = sendRequest(server, "/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}", token);
             assertTrue(created.contains("\"created\":true"), created);
             assertFalse(created.contains("canceled"), created);
         }
     }
 
     /** Returns the first line of the response. */
-    private String ask(TestServer server, String path, String body, String token) throws Exception {
+    private String sendRequest(TestServer server, String path, String body, String token) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .header("Authorization", token)
                 .version(HttpClient.Version.HTTP_1_1)
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<Stream<String>> answer =
+        HttpResponse<Stream<String>> response =
                 client.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).get(30, TimeUnit.SECONDS);
-        assertEquals(200, answer.statusCode(), path);
-        try (var lines = answer.body()) {
+        assertEquals(200, response.statusCode(), path);
+        try (var lines = response.body()) {
             return lines.findFirst().orElseThrow();
         }
     }

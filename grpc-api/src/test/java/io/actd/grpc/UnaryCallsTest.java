@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.bytes;
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,7 +60,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void putThenGet_pairAndHeaderOfThisMember() { // spec H-1, H-2, R-5
+    void putThenGet_returnsKeyValueAndHeader() { // spec H-1, H-2, R-5
         long revision = calls.put("a", "1").getHeader().getRevision();
         var got = calls.get("a");
         assertEquals("1", got.getKvs(0).getValue().toStringUtf8());
@@ -75,31 +75,31 @@ class UnaryCallsTest {
     }
 
     @Test
-    void requestInPieces_isCollected() {
+    void requestInManyFrames_isReassembled() {
         var value = "x".repeat(1_000_000); // far more than one HTTP/2 frame
         calls.put("large", value);
         assertEquals(1_000_000, calls.get("large").getKvs(0).getValue().size());
     }
 
     @Test
-    void wrongRequests_areRefusedWithTheTextsOfEtcd() { // spec errors.md §1, §2
+    void invalidRequests_failWithEtcdErrors() { // spec errors.md §1, §2
         var noKey = PutRequest.newBuilder().setValue(bytes("v")).build();
-        assertEquals("INVALID_ARGUMENT etcdserver: key is not provided", refusal(() -> calls.put(noKey)));
-        assertEquals("INVALID_ARGUMENT etcdserver: key is not provided", refusal(() -> calls.get("")));
+        assertEquals("INVALID_ARGUMENT etcdserver: key is not provided", errorOf(() -> calls.put(noKey)));
+        assertEquals("INVALID_ARGUMENT etcdserver: key is not provided", errorOf(() -> calls.get("")));
         var future = RangeRequest.newBuilder()
                 .setKey(bytes("a"))
                 .setRevision(1_000_000)
                 .build();
         assertEquals(
                 "OUT_OF_RANGE etcdserver: mvcc: required revision is a future revision",
-                refusal(() -> calls.range(future)));
+                errorOf(() -> calls.range(future)));
         var unsortable = RangeRequest.newBuilder()
                 .setKey(bytes("a"))
                 .setSortOrderValue(9)
                 .build();
-        assertEquals("INVALID_ARGUMENT etcdserver: invalid sort option", refusal(() -> calls.range(unsortable)));
+        assertEquals("INVALID_ARGUMENT etcdserver: invalid sort option", errorOf(() -> calls.range(unsortable)));
         var noLease = PutRequest.newBuilder().setKey(bytes("a")).setLease(4711).build();
-        assertEquals("NOT_FOUND etcdserver: requested lease not found", refusal(() -> calls.put(noLease)));
+        assertEquals("NOT_FOUND etcdserver: requested lease not found", errorOf(() -> calls.put(noLease)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class UnaryCallsTest {
                 .setKey(bytes("k"))
                 .setValue(ByteString.copyFrom(new byte[1_572_864]))
                 .build();
-        assertEquals("INVALID_ARGUMENT etcdserver: request is too large", refusal(() -> calls.put(large)));
+        assertEquals("INVALID_ARGUMENT etcdserver: request is too large", errorOf(() -> calls.put(large)));
         var larger = PutRequest.newBuilder()
                 .setKey(bytes("k"))
                 .setValue(ByteString.copyFrom(new byte[2_097_152]))
@@ -116,11 +116,11 @@ class UnaryCallsTest {
         assertEquals(
                 "RESOURCE_EXHAUSTED grpc: received message larger than max (" + larger.getSerializedSize()
                         + " vs. 2097152)",
-                refusal(() -> calls.put(larger)));
+                errorOf(() -> calls.put(larger)));
     }
 
     @Test
-    void txn_readOnlyAndWriting() { // spec TX-10, TX-17
+    void txn_usesTheLogOnlyForWrites() { // spec TX-10, TX-17
         calls.put("t", "1");
         var read = RequestOp.newBuilder()
                 .setRequestRange(RangeRequest.newBuilder().setKey(bytes("t")))
@@ -138,7 +138,7 @@ class UnaryCallsTest {
                 written.getResponses(1).getResponseRange().getKvs(0).getValue().toStringUtf8());
         var twice = TxnRequest.newBuilder().addSuccess(write).addSuccess(write).build();
         assertEquals(
-                "INVALID_ARGUMENT etcdserver: duplicate key given in txn request", refusal(() -> calls.txn(twice)));
+                "INVALID_ARGUMENT etcdserver: duplicate key given in txn request", errorOf(() -> calls.txn(twice)));
     }
 
     @Test
@@ -158,24 +158,24 @@ class UnaryCallsTest {
     }
 
     @Test
-    void compactPhysically_answersAndRefusesOlderReads() { // spec C-1, C-3
+    void physicalCompaction_rejectsOlderReads() { // spec C-1, C-3
         calls.put("c", "1");
         long revision = calls.put("c", "2").getHeader().getRevision();
         calls.compact(revision, true);
         assertEquals(
                 "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",
-                refusal(() -> calls.compact(revision, true)));
+                errorOf(() -> calls.compact(revision, true)));
         var older = RangeRequest.newBuilder()
                 .setKey(bytes("c"))
                 .setRevision(revision - 1)
                 .build();
         assertEquals(
                 "OUT_OF_RANGE etcdserver: mvcc: required revision has been compacted",
-                refusal(() -> calls.range(older)));
+                errorOf(() -> calls.range(older)));
     }
 
     @Test
-    void deleteRange_tellsWhatWasThere() { // spec D-1, D-2
+    void deleteRange_returnsPreviousKeyValues() { // spec D-1, D-2
         calls.put("d1", "1");
         calls.put("d2", "2");
         var deleted = calls.delete(DeleteRangeRequest.newBuilder()
@@ -208,11 +208,11 @@ class UnaryCallsTest {
                 .contains(LeaseStatus.newBuilder().setID(granted.getID()).build()));
         assertEquals(
                 "FAILED_PRECONDITION etcdserver: lease already exists",
-                refusal(() -> calls.grant(60, granted.getID())));
+                errorOf(() -> calls.grant(60, granted.getID())));
         revoke(granted.getID());
         assertEquals(0, calls.get("leased").getCount());
-        assertEquals("NOT_FOUND etcdserver: requested lease not found", refusal(() -> revoke(granted.getID())));
-        assertEquals("OUT_OF_RANGE etcdserver: too large lease TTL", refusal(() -> calls.grant(9_000_000_001L, 0)));
+        assertEquals("NOT_FOUND etcdserver: requested lease not found", errorOf(() -> revoke(granted.getID())));
+        assertEquals("OUT_OF_RANGE etcdserver: too large lease TTL", errorOf(() -> calls.grant(9_000_000_001L, 0)));
     }
 
     private static LeaseTimeToLiveResponse timeToLive(long id) {
@@ -237,7 +237,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void status_tellsAllFields() { // spec MT-9
+    void status_reportsAllFields() { // spec MT-9
         var status = status();
         assertEquals("3.6.0", status.getVersion());
         assertEquals(TestServer.MEMBER_ID, status.getLeader());
@@ -255,14 +255,14 @@ class UnaryCallsTest {
         assertEquals(0, alarm(AlarmRequest.AlarmAction.GET, AlarmType.CORRUPT).getAlarmsCount());
         assertTrue(status().getErrors(0).contains("alarm:NOSPACE"));
         assertEquals(
-                "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", refusal(() -> calls.put("full", "1")));
+                "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.put("full", "1")));
         assertEquals(
                 1, alarm(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE).getAlarmsCount());
         calls.put("full", "1");
         var undefined = AlarmRequest.newBuilder().setActionValue(7).build();
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: invalid alarm action",
-                refusal(() ->
+                errorOf(() ->
                         server.call("etcdserverpb.Maintenance/Alarm", undefined, AlarmResponse.getDefaultInstance())));
     }
 
@@ -278,7 +278,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void hashes_areAnswered() { // spec MT-14, MT-15
+    void hashAndHashKv_areServed() { // spec MT-14, MT-15
         calls.put("h", "1");
         var kv = server.call(
                 "etcdserverpb.Maintenance/HashKV",
@@ -303,7 +303,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void health_onlyOfTheWholeServer() { // spec MD-5
+    void health_coversOnlyTheWholeServer() { // spec MD-5
         var request = HealthCheckRequest.getDefaultInstance();
         var serving = server.call("grpc.health.v1.Health/Check", request, HealthCheckResponse.getDefaultInstance());
         assertEquals(HealthCheckResponse.ServingStatus.SERVING, serving.getStatus());
@@ -316,7 +316,7 @@ class UnaryCallsTest {
                 HealthCheckRequest.newBuilder().setService("etcdserverpb.KV").build();
         assertEquals(
                 "NOT_FOUND unknown service",
-                refusal(() ->
+                errorOf(() ->
                         server.call("grpc.health.v1.Health/Check", other, HealthCheckResponse.getDefaultInstance())));
     }
 
@@ -335,7 +335,7 @@ class UnaryCallsTest {
     }
 
     @Test
-    void usersAreOff() {
+    void newCluster_hasAuthDisabled() {
         var off = server.call(
                 "etcdserverpb.Auth/AuthStatus",
                 AuthStatusRequest.getDefaultInstance(),
@@ -344,16 +344,16 @@ class UnaryCallsTest {
     }
 
     @Test
-    void unknownNames_areUnimplementedAsGrpcSaysIt() { // spec errors.md §1
+    void unknownServiceOrMethod_isUnimplemented() { // spec errors.md §1
         var any = StatusRequest.getDefaultInstance();
-        assertEquals("UNIMPLEMENTED unknown service no.Such", refusal(() -> server.call("no.Such/Method", any, any)));
+        assertEquals("UNIMPLEMENTED unknown service no.Such", errorOf(() -> server.call("no.Such/Method", any, any)));
         assertEquals(
                 "UNIMPLEMENTED unknown method Get for service etcdserverpb.KV",
-                refusal(() -> server.call("etcdserverpb.KV/Get", any, any)));
+                errorOf(() -> server.call("etcdserverpb.KV/Get", any, any)));
     }
 
     @Test
-    void leaderRequiredAndThere_isServed() { // spec MD-2
+    void leaderRequiredAndPresent_isServed() { // spec MD-2
         var request = RangeRequest.newBuilder().setKey(bytes("a")).build();
         server.callWith(
                 "hasleader",

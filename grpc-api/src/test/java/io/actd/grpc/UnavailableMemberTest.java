@@ -1,7 +1,7 @@
 package io.actd.grpc;
 
 import static io.actd.grpc.TestServer.bytes;
-import static io.actd.grpc.TestServer.refusal;
+import static io.actd.grpc.TestServer.errorOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,14 +56,14 @@ class UnavailableMemberTest {
     }
 
     /** Counts handled calls by {@code method code}. */
-    private static final class Counting implements ApiMetrics {
+    private static final class CountingMetrics implements ApiMetrics {
         final Map<String, Integer> handled = new ConcurrentHashMap<>();
 
         @Override
-        public Rpc rpc(String service, String method, Kind kind) {
+        public Rpc rpc(String service, String method, RpcType kind) {
             return new Rpc() {
                 @Override
-                public void handled(int code, long mark) {
+                public void recordHandled(int code, long startNanos) {
                     handled.merge(method + " " + code, 1, Integer::sum);
                 }
             };
@@ -71,7 +71,7 @@ class UnavailableMemberTest {
     }
 
     @Test
-    void leaderRequiredButLost_endsStreamsAndRefusesCalls(@TempDir Path dir) throws Exception { // spec MD-2, O-3, W-29
+    void leaderRequiredButLost_failsStreamsAndRejectsCalls(@TempDir Path dir) throws Exception { // spec MD-2, O-3, W-29
         var view = new CompletableFuture<FaultInjectingMember>();
         try (var server = TestServer.start(dir, config(Duration.ofMillis(50)), ApiMetrics.NONE, 0, api -> {
             view.complete(new FaultInjectingMember(api));
@@ -79,10 +79,10 @@ class UnavailableMemberTest {
         })) {
             var metadata = new Metadata();
             metadata.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-            var demanding =
+            var requiringLeader =
                     ClientInterceptors.intercept(server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
             var strict = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(demanding, strict).onNext(StreamCallsTest.create("k"));
+            StreamCallsTest.watch(requiringLeader, strict).onNext(StreamCallsTest.create("k"));
             var relaxed = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), relaxed).onNext(StreamCallsTest.create("k"));
             assertTrue(strict.next().getCreated());
@@ -103,46 +103,46 @@ class UnavailableMemberTest {
                     .build();
             assertEquals(
                     "UNAVAILABLE etcdserver: no leader",
-                    refusal(() -> server.callWith(
+                    errorOf(() -> server.callWith(
                             "hasleader", "true", "etcdserverpb.KV/Range", range, RangeResponse.getDefaultInstance())));
             assertEquals(0, new TestCalls(server).range(range).getCount());
             var current = range.toBuilder().setSerializable(false).build();
             assertEquals(
-                    "UNAVAILABLE etcdserver: request timed out", refusal(() -> new TestCalls(server).range(current)));
+                    "UNAVAILABLE etcdserver: request timed out", errorOf(() -> new TestCalls(server).range(current)));
             var calls = Map.of( // spec LM-1, errors.md §9
                     "etcdserverpb.Maintenance/Alarm", AlarmResponse.getDefaultInstance(),
                     "etcdserverpb.Auth/AuthStatus", AuthStatusResponse.getDefaultInstance(),
                     "v3lockpb.Lock/Lock", LockResponse.getDefaultInstance());
-            calls.forEach((method, answer) -> assertEquals(
+            calls.forEach((method, response) -> assertEquals(
                     "DEADLINE_EXCEEDED context deadline exceeded",
-                    refusal(() -> server.call(method, Empty.getDefaultInstance(), answer))));
+                    errorOf(() -> server.call(method, Empty.getDefaultInstance(), response))));
             var late = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(demanding, late).onNext(StreamCallsTest.create("k"));
+            StreamCallsTest.watch(requiringLeader, late).onNext(StreamCallsTest.create("k"));
             assertEquals("UNAVAILABLE etcdserver: no leader", late.status());
         }
     }
 
     @Test
-    void overQuota_refusesAndRaisesTheAlarmFirst(@TempDir Path dir) throws Exception { // spec MT-6, MT-7
+    void overQuota_raisesTheAlarmAndRejectsWrites(@TempDir Path dir) throws Exception { // spec MT-6, MT-7
         try (var server = TestServer.start(dir, config(Duration.ofSeconds(1)), ApiMetrics.NONE, 100_000, api -> api)) {
             var calls = new TestCalls(server);
             assertEquals(
                     "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded",
-                    refusal(() -> calls.put("k", "x".repeat(200_000))));
+                    errorOf(() -> calls.put("k", "x".repeat(200_000))));
             assertTrue(server.member().state().alarms().any(AlarmType.NOSPACE));
             long logged = server.member().status().commitIndex();
             assertEquals(
-                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", refusal(() -> calls.put("k", "")));
+                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.put("k", "")));
             assertEquals(
-                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", refusal(() -> calls.grant(60, 0)));
+                    "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded", errorOf(() -> calls.grant(60, 0)));
             assertEquals(logged, server.member().status().commitIndex()); // rejected writes do not reach the log
             assertEquals(0, calls.get("k").getCount());
         }
     }
 
     @Test
-    void stoppingServer_endsWatchesAsUnavailable(@TempDir Path dir) throws Exception { // spec W-33, OP-82
-        var metrics = new Counting();
+    void stoppingServer_failsWatchesAsUnavailable(@TempDir Path dir) throws Exception { // spec W-33, OP-82
+        var metrics = new CountingMetrics();
         try (var server = TestServer.start(dir, config(Duration.ofSeconds(1)), metrics, 0, api -> api)) {
             var left = new ReceivedResponses<WatchRequest, WatchResponse>();
             StreamCallsTest.watch(server.channel(), left).onNext(StreamCallsTest.create("k"));
@@ -152,11 +152,11 @@ class UnavailableMemberTest {
             new TestCalls(server).put("k", "v");
             TestServer.await("the put is counted", () -> metrics.handled.getOrDefault("Put 0", 0) == 1);
 
-            var answers = new ReceivedResponses<WatchRequest, WatchResponse>();
-            StreamCallsTest.watch(server.channel(), answers).onNext(StreamCallsTest.create("k"));
-            assertTrue(answers.next().getCreated());
+            var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
+            StreamCallsTest.watch(server.channel(), responses).onNext(StreamCallsTest.create("k"));
+            assertTrue(responses.next().getCreated());
             server.stopServing(Duration.ofSeconds(2)).toCompletableFuture().get(20, TimeUnit.SECONDS);
-            assertEquals("UNAVAILABLE etcdserver: server stopped", answers.status());
+            assertEquals("UNAVAILABLE etcdserver: server stopped", responses.status());
         }
     }
 }

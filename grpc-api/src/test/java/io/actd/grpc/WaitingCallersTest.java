@@ -95,11 +95,11 @@ class WaitingCallersTest {
         if (token.length > 0) metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token[0]);
         var channel = io.grpc.ClientInterceptors.intercept(
                 server.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
-        var answered = new ReceivedResponses<LockRequest, LockResponse>();
+        var responses = new ReceivedResponses<LockRequest, LockResponse>();
         var method = TestServer.unary(
                 "v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), LockResponse.getDefaultInstance());
-        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, answered);
-        return answered;
+        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, responses);
+        return responses;
     }
 
     private void unlock(ByteString key) {
@@ -121,7 +121,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void eachRelease_wakesOne_inOrder() throws Exception { // spec LK-5
+    void eachRelease_wakesTheNextWaiter() throws Exception { // spec LK-5
         List<ReceivedResponses<LockRequest, LockResponse>> calls = new ArrayList<>();
         for (int i = 1; i <= 200; i++) {
             lease(i);
@@ -139,7 +139,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void deadlinePasses_theKeyGoes() throws Exception { // spec LK-8
+    void waitersDeadlineExpires_itsKeyIsDeleted() throws Exception { // spec LK-8
         lease(1);
         lease(2);
         lock(1, CallOptions.DEFAULT).next();
@@ -149,7 +149,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void serverStops_waitingCallersAreTold() throws Exception { // spec W-33
+    void serverStops_waitersFail() throws Exception { // spec W-33
         lease(1);
         lease(2);
         lock(1, CallOptions.DEFAULT).next();
@@ -160,7 +160,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void callerLeavesWithAuthOn_theKeyGoes() throws Exception { // spec LK-8
+    void waiterCancelsWithAuthEnabled_itsKeyIsDeleted() throws Exception { // spec LK-8
         var token = root();
         lease(1, token);
         lease(2, token);
@@ -226,9 +226,9 @@ class WaitingCallersTest {
                 "v3electionpb.Election/Campaign",
                 CampaignRequest.getDefaultInstance(),
                 CampaignResponse.getDefaultInstance());
-        var answered = new ReceivedResponses<CampaignRequest, CampaignResponse>();
-        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, answered);
-        return answered;
+        var responses = new ReceivedResponses<CampaignRequest, CampaignResponse>();
+        ClientCalls.asyncUnaryCall(channel.newCall(method, CallOptions.DEFAULT), request, responses);
+        return responses;
     }
 
     private void resign(LeaderKey leader) {
@@ -250,7 +250,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void observerWithoutRights_isToldSo() throws Exception { // spec EL-9
+    void unauthenticatedObserver_isRejected() throws Exception { // spec EL-9
         root();
         assertEquals(
                 "UNKNOWN etcdserver: user name is empty",
@@ -272,7 +272,7 @@ class WaitingCallersTest {
     }
 
     @Test
-    void waitersLeaseIsRevoked_failsAtOnce_andTheOthersKeepWaiting() throws Exception { // spec LK-6
+    void waitersLeaseIsRevoked_onlyThatWaiterFails() throws Exception { // spec LK-6
         var calls = new ArrayList<ReceivedResponses<LockRequest, LockResponse>>();
         for (int lease = 1; lease <= 3; lease++) {
             lease(lease);
@@ -343,9 +343,9 @@ class WaitingCallersTest {
                 "etcdserverpb.Lease/LeaseKeepAlive",
                 LeaseKeepAliveRequest.getDefaultInstance(),
                 LeaseKeepAliveResponse.getDefaultInstance());
-        var answered = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
-        ClientCalls.asyncBidiStreamingCall(server.channel().newCall(method, CallOptions.DEFAULT), answered)
+        var responses = new ReceivedResponses<LeaseKeepAliveRequest, LeaseKeepAliveResponse>();
+        ClientCalls.asyncBidiStreamingCall(server.channel().newCall(method, CallOptions.DEFAULT), responses)
                 .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-        return answered;
+        return responses;
     }
 }

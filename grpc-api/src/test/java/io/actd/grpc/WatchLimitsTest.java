@@ -53,7 +53,7 @@ class WatchLimitsTest {
     static void start(@TempDir Path dir) throws Exception {
         var metrics = new ApiMetrics() {
             @Override
-            public void limited(Limit limit) {
+            public void recordLimitExceeded(Limit limit) {
                 if (limit == Limit.WATCHES) LIMITED.incrementAndGet();
             }
         };
@@ -67,7 +67,7 @@ class WatchLimitsTest {
     }
 
     @AfterEach
-    void everythingIsReleased() throws Exception {
+    void awaitMemoryReleased() throws Exception {
         await("no memory for watches", () -> watchers.usedBytes() == 0);
     }
 
@@ -91,16 +91,16 @@ class WatchLimitsTest {
     }
 
     @Test
-    void connectionAtItsLimit_isRefused_andOthersAreNot() throws Exception {
+    void connectionAtItsLimit_onlyItsWatchesAreRejected() throws Exception {
         var otherConnection = server.newChannel();
         try (var tight = leaveFree(watchers, watchers.limitBytes() / 8 + (1 << 20))) {
             var responses = new ReceivedResponses<WatchRequest, WatchResponse>();
             var requests = watch(server.channel(), responses);
             int limitedBefore = LIMITED.get();
-            var refused = fill(requests, responses);
-            assertTrue(refused.getCreated());
-            assertEquals(-1, refused.getWatchId());
-            assertEquals(EtcdError.TOO_MANY_WATCHES.text(), refused.getCancelReason());
+            var rejected = fill(requests, responses);
+            assertTrue(rejected.getCreated());
+            assertEquals(-1, rejected.getWatchId());
+            assertEquals(EtcdError.TOO_MANY_WATCHES.text(), rejected.getCancelReason());
             assertEquals(limitedBefore + 1, LIMITED.get());
 
             var other = new ReceivedResponses<WatchRequest, WatchResponse>();
@@ -152,7 +152,7 @@ class WatchLimitsTest {
     }
 
     @Test
-    void responseFromTheStore_equalsTheOneFromMemory_inEveryEncoding() throws Exception {
+    void responseFromTheStore_equalsInMemoryResponseInEveryEncoding() throws Exception {
         var calls = new TestCalls(server);
         for (int i = 0; i < 30; i++) calls.put("big/" + i, "v".repeat(i % 3 == 0 ? 40_000 + i : 1000));
         var all = DeleteRangeRequest.newBuilder().setKey(bytes("big/")).setRangeEnd(bytes("big0"));

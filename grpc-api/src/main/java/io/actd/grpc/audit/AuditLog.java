@@ -26,14 +26,14 @@ public final class AuditLog implements Auditor {
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     /** What all records of one method share; {@code kind} is null if the method is never recorded. */
-    private record Form(
+    private record MethodInfo(
             AuditConfig.@Nullable Kind kind,
             String name,
-            AuditedFields shape,
+            AuditedFields auditedFields,
             @Nullable FieldDescriptor header) {
-        static Form of(MethodDescriptor method) {
+        static MethodInfo of(MethodDescriptor method) {
             var name = "/" + method.getService().getFullName() + "/" + method.getName();
-            return new Form(
+            return new MethodInfo(
                     AuditConfig.Kind.of(method),
                     name,
                     AuditedFields.of(method.getInputType()),
@@ -44,7 +44,7 @@ public final class AuditLog implements Auditor {
     private final AuditConfig config;
     private final KeyFilter keys;
     private final AccessControl access;
-    private final Map<MethodDescriptor, Form> forms = new ConcurrentHashMap<>();
+    private final Map<MethodDescriptor, MethodInfo> methodInfos = new ConcurrentHashMap<>();
 
     /**
      * @param access resolves the user name of a caller
@@ -56,53 +56,53 @@ public final class AuditLog implements Auditor {
     }
 
     @Override
-    public CompletableFuture<?> room() {
-        return config.sink().room();
+    public CompletableFuture<?> awaitCapacity() {
+        return config.sink().awaitCapacity();
     }
 
     @Override
     public @Nullable Entry begin(MethodDescriptor method, Message request, Caller caller) {
-        var form = forms.get(method);
-        if (form == null) {
-            form = Form.of(method);
-            forms.put(method, form);
+        var methodInfo = methodInfos.get(method);
+        if (methodInfo == null) {
+            methodInfo = MethodInfo.of(method);
+            methodInfos.put(method, methodInfo);
         }
-        if (form.kind == null || !config.kinds().contains(form.kind)) return null;
+        if (methodInfo.kind == null || !config.kinds().contains(methodInfo.kind)) return null;
         // Resolve the user now, because the token may expire before the call completes.
-        return new Pending(form, request, caller, access.name(caller), System.nanoTime());
+        return new PendingEntry(methodInfo, request, caller, access.userName(caller), System.nanoTime());
     }
 
-    private final class Pending implements Entry {
-        private final Form form;
+    private final class PendingEntry implements Entry {
+        private final MethodInfo methodInfo;
         private final Message request;
         private final Caller caller;
         private final @Nullable String user;
-        private final long begunNanos;
+        private final long startNanos;
 
-        Pending(Form form, Message request, Caller caller, @Nullable String user, long begunNanos) {
-            this.form = form;
+        PendingEntry(MethodInfo methodInfo, Message request, Caller caller, @Nullable String user, long startNanos) {
+            this.methodInfo = methodInfo;
             this.request = request;
             this.caller = caller;
             this.user = user;
-            this.begunNanos = begunNanos;
+            this.startNanos = startNanos;
         }
 
         @Override
-        public void ended(GrpcStatus status, @Nullable Message response) {
-            long micros = (System.nanoTime() - begunNanos) / 1000;
+        public void complete(GrpcStatus status, @Nullable Message response) {
+            long micros = (System.nanoTime() - startNanos) / 1000;
             try (var line = new AuditRecord()) {
                 var json = line.json;
                 json.writeStartObject();
                 json.writeStringField("ts", TIME.format(Instant.now()));
-                if (user != null) line.field("user", user);
+                if (user != null) line.writeField("user", user);
                 json.writeStringField("address", address());
-                json.writeStringField("rpc", form.name);
+                json.writeStringField("rpc", methodInfo.name);
                 json.writeFieldName("request");
-                var seen = keys.begin();
-                form.shape.write(request, line, seen);
-                if (!seen.passes()) return;
+                var scan = keys.begin();
+                methodInfo.auditedFields.write(request, line, scan);
+                if (!scan.isSelected()) return;
                 json.writeStringField("code", status.name());
-                if (!status.message().isEmpty()) line.field("error", status.message());
+                if (!status.message().isEmpty()) line.writeField("error", status.message());
                 long revision = revision(response);
                 if (revision > 0) json.writeNumberField("revision", revision);
                 json.writeNumberField("us", micros);
@@ -123,8 +123,8 @@ public final class AuditLog implements Auditor {
         }
 
         private long revision(@Nullable Message response) {
-            return form.header != null && response != null
-                    ? ((ResponseHeader) response.getField(form.header)).getRevision()
+            return methodInfo.header != null && response != null
+                    ? ((ResponseHeader) response.getField(methodInfo.header)).getRevision()
                     : 0;
         }
     }

@@ -28,7 +28,7 @@ final class AuditRecord implements Closeable {
     }
 
     /** True if no more details should be added. */
-    boolean isLong() {
+    boolean isOverLimit() {
         return bytes.size() + json.getOutputBuffered() > MAX_BYTES;
     }
 
@@ -38,7 +38,7 @@ final class AuditRecord implements Closeable {
         sink.write(bytes.toByteArray(), bytes.size());
     }
 
-    void field(String name, String text) throws IOException {
+    void writeField(String name, String text) throws IOException {
         json.writeFieldName(name);
         text(ByteString.copyFromUtf8(text));
     }
@@ -52,8 +52,9 @@ final class AuditRecord implements Closeable {
         boolean truncated = end < text.size();
         if (text.isValidUtf8()) {
             while (truncated && (text.byteAt(end) & 0xc0) == 0x80) end--; // do not split a UTF-8 sequence
-            var shown = truncated ? text.substring(0, end).concat(ByteString.copyFromUtf8("…" + sha256(text))) : text;
-            json.writeUTF8String(shown.toByteArray(), 0, shown.size());
+            var displayed =
+                    truncated ? text.substring(0, end).concat(ByteString.copyFromUtf8("…" + sha256(text))) : text;
+            json.writeUTF8String(displayed.toByteArray(), 0, displayed.size());
         } else {
             json.writeStartObject();
             json.writeBinaryField("base64", text.substring(0, end).toByteArray());

@@ -12,5 +12,5 @@ public interface AuditSink {
     void write(byte[] line, int length);
 
     /** Returns a future that is incomplete while the sink is full and new requests must wait. */
-    CompletableFuture<?> room();
+    CompletableFuture<?> awaitCapacity();
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * passwords, tokens, and any field that a later version of etcd may add.
  */
 final class AuditedFields {
-    private static final Set<String> SHOWN = Set.of(
+    private static final Set<String> ALLOWLIST = Set.of(
             // keys and revisions
             "key",
             "range_end",
@@ -54,7 +54,7 @@ final class AuditedFields {
             "action",
             "version");
 
-    private static final ByteString LAST = ByteString.copyFrom(new byte[] {-1});
+    private static final ByteString MAX_BYTE = ByteString.copyFrom(new byte[] {-1});
 
     private record Field(
             FieldDescriptor descriptor, @Nullable AuditedFields nested) {}
@@ -67,16 +67,16 @@ final class AuditedFields {
 
     /** {@code known} stops the recursion, because a transaction may contain transactions. */
     private static AuditedFields of(Descriptor type, Map<Descriptor, AuditedFields> known) {
-        var before = known.get(type);
-        if (before != null) return before;
-        var shape = new AuditedFields();
-        known.put(type, shape);
+        var existing = known.get(type);
+        if (existing != null) return existing;
+        var auditedFields = new AuditedFields();
+        known.put(type, auditedFields);
         for (var field : type.getFields()) {
-            if (!SHOWN.contains(field.getName())) continue;
+            if (!ALLOWLIST.contains(field.getName())) continue;
             boolean nests = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-            shape.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
+            auditedFields.fields.add(new Field(field, nests ? of(field.getMessageType(), known) : null));
         }
-        return shape;
+        return auditedFields;
     }
 
     /** Writes the message as JSON without default values, and reports its keys to {@code keys}. */
@@ -86,11 +86,11 @@ final class AuditedFields {
             var descriptor = field.descriptor;
             if (!isSet(message, descriptor)) continue;
             line.json.writeFieldName(descriptor.getName());
-            if (descriptor.isRepeated()) list((List<?>) message.getField(descriptor), field, line, keys);
+            if (descriptor.isRepeated()) writeList((List<?>) message.getField(descriptor), field, line, keys);
             else value(message.getField(descriptor), field, line, keys);
         }
         line.json.writeEndObject();
-        if (keys.wanted()) look(message, keys);
+        if (keys.needsKeys()) reportKeys(message, keys);
     }
 
     private static boolean isSet(Message message, FieldDescriptor field) {
@@ -100,25 +100,26 @@ final class AuditedFields {
     }
 
     /** Once the record is over its size limit, only mutations are written. The key filter still sees every element. */
-    private static void list(List<?> elements, Field field, AuditRecord line, KeyFilter.Scan keys) throws IOException {
+    private static void writeList(List<?> elements, Field field, AuditRecord line, KeyFilter.Scan keys)
+            throws IOException {
         line.json.writeStartArray();
-        boolean whole = true;
+        boolean complete = true;
         for (Object element : elements) {
-            if (!line.isLong() || isChange(element)) {
+            if (!line.isOverLimit() || isMutation(element)) {
                 value(element, field, line, keys);
                 continue;
             }
-            whole = false;
-            if (!keys.wanted()) continue;
+            complete = false;
+            if (!keys.needsKeys()) continue;
             try (var discarded = new AuditRecord()) {
                 value(element, field, discarded, keys);
             }
         }
-        if (!whole) line.json.writeString("…");
+        if (!complete) line.json.writeString("…");
         line.json.writeEndArray();
     }
 
-    private static boolean isChange(Object element) {
+    private static boolean isMutation(Object element) {
         return element instanceof RequestOp op && op.getRequestCase() != RequestOp.RequestCase.REQUEST_RANGE;
     }
 
@@ -134,7 +135,7 @@ final class AuditedFields {
     }
 
     /** Reports the keys of a request to the filter. The keys of a lock or an election have its name as their prefix. */
-    private void look(Message message, KeyFilter.Scan keys) {
+    private void reportKeys(Message message, KeyFilter.Scan keys) {
         var key = ByteString.EMPTY;
         var rangeEnd = ByteString.EMPTY;
         for (var field : fields) {
@@ -144,12 +145,12 @@ final class AuditedFields {
                 case "key" -> key = bytes;
                 case "name" -> {
                     key = bytes;
-                    rangeEnd = bytes.concat(LAST);
+                    rangeEnd = bytes.concat(MAX_BYTE);
                 }
                 case "range_end" -> rangeEnd = bytes;
                 default -> {}
             }
         }
-        if (!key.isEmpty()) keys.saw(key, rangeEnd);
+        if (!key.isEmpty()) keys.addKey(key, rangeEnd);
     }
 }

@@ -21,25 +21,25 @@ final class KeyFilter {
     /** Collects the keys of one request and decides whether it is recorded. */
     static final class Scan {
         private final List<ByteString> prefixes;
-        private boolean any;
+        private boolean hasKeys;
         private boolean matched;
 
         private Scan(List<ByteString> prefixes) {
             this.prefixes = prefixes;
         }
 
-        boolean wanted() {
+        boolean needsKeys() {
             return !prefixes.isEmpty() && !matched;
         }
 
-        void saw(ByteString key, ByteString rangeEnd) {
-            any = true;
+        void addKey(ByteString key, ByteString rangeEnd) {
+            hasKeys = true;
             var range = KeyRange.of(key, rangeEnd);
             matched = prefixes.stream().anyMatch(prefix -> key.startsWith(prefix) || range.contains(prefix));
         }
 
-        boolean passes() {
-            return matched || !any;
+        boolean isSelected() {
+            return matched || !hasKeys;
         }
     }
 }

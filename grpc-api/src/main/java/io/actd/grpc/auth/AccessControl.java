@@ -34,23 +34,23 @@ public final class AccessControl {
     }
 
     /** Returns the identity of the caller, or null if this member does not currently accept its token (spec A-19). */
-    public @Nullable AuthInfo who(Caller caller) {
+    public @Nullable AuthInfo authenticate(Caller caller) {
         var auth = member.state().auth();
         if (!auth.enabled()) return AuthInfo.ANONYMOUS;
         var token = caller.token();
-        if (token != null) return who(token, auth);
+        if (token != null) return authenticate(token, auth);
         var tls = caller.tls();
-        var name = config.certificates() && tls != null ? CommonName.of(tls) : null;
-        return name == null ? AuthInfo.ANONYMOUS : new AuthInfo(name, auth.revision());
+        var userName = config.clientCertAuth() && tls != null ? CommonName.of(tls) : null;
+        return userName == null ? AuthInfo.ANONYMOUS : new AuthInfo(userName, auth.revision());
     }
 
-    private @Nullable AuthInfo who(String token, AuthState auth) {
+    private @Nullable AuthInfo authenticate(String token, AuthState auth) {
         return switch (config.tokens()) {
             case TokenProvider.Simple simple -> {
                 var user = member.state().tokens().use(token, simple.life());
                 yield user == null ? null : new AuthInfo(user, auth.revision());
             }
-            case JwtTokenProvider signed -> signed.check(token);
+            case JwtTokenProvider jwt -> jwt.verify(token);
             case TokenProvider.None none -> null;
         };
     }
@@ -59,27 +59,27 @@ public final class AccessControl {
      * Returns the authenticated user, or else the common name of the client certificate; null if there is neither, or
      * if the token is invalid.
      */
-    public @Nullable String name(Caller caller) {
-        var who = who(caller);
-        if (who != null && !who.user().isEmpty()) return who.user();
+    public @Nullable String userName(Caller caller) {
+        var authenticate = authenticate(caller);
+        if (authenticate != null && !authenticate.user().isEmpty()) return authenticate.user();
         var tls = caller.tls();
-        return who == null || tls == null ? null : CommonName.of(tls);
+        return authenticate == null || tls == null ? null : CommonName.of(tls);
     }
 
     /** Runs the check for the caller. Returns the error, or null if the request is allowed. */
-    public @Nullable EtcdError refusal(Caller caller, Check check) {
+    public @Nullable EtcdError authorize(Caller caller, Check check) {
         if (!member.state().auth().enabled()) return null;
-        var who = who(caller);
-        return who == null
+        var authenticate = authenticate(caller);
+        return authenticate == null
                 ? EtcdError.INVALID_AUTH_TOKEN
-                : check.apply(member.state().checks(who));
+                : check.apply(member.state().checks(authenticate));
     }
 
     /** Returns the error if the caller lacks the permission, otherwise null. */
     public @Nullable EtcdError admit(Caller caller, Permission permission) {
         return switch (permission) {
-            case ROOT -> refusal(caller, AuthChecks::requireRoot);
-            case USER -> refusal(caller, AuthChecks::requireAuthenticated);
+            case ROOT -> authorize(caller, AuthChecks::requireRoot);
+            case USER -> authorize(caller, AuthChecks::requireAuthenticated);
             case ANYBODY, CHECKED_LATER -> null;
         };
     }
@@ -89,10 +89,10 @@ public final class AccessControl {
      *
      * @return true if the call was rejected
      */
-    public boolean refuses(UnaryCall call, Check check) {
-        var refusal = refusal(call.caller(), check);
-        if (refusal != null) call.refuse(refusal);
-        return refusal != null;
+    public boolean rejectIfDenied(UnaryCall call, Check check) {
+        var authorize = authorize(call.caller(), check);
+        if (authorize != null) call.reject(authorize);
+        return authorize != null;
     }
 
     /**
@@ -102,37 +102,37 @@ public final class AccessControl {
     public Outcome read(Caller caller, Check check, Supplier<Outcome> read) {
         while (true) {
             var before = member.state().auth();
-            var refusal = refusal(caller, check);
-            if (refusal != null) return Outcome.failure(refusal);
+            var authorize = authorize(caller, check);
+            if (authorize != null) return Outcome.failure(authorize);
             var outcome = read.get();
             if (member.state().auth() == before) return outcome;
         }
     }
 
     /**
-     * Passes the identity of the caller to {@code then}, or completes {@code reply} with an error if the token is
+     * Passes the identity of the caller to {@code then}, or completes {@code callback} with an error if the token is
      * invalid.
      */
-    public void identify(Caller caller, ResponseCallback reply, Consumer<AuthInfo> then) {
-        var who = who(caller);
-        if (who != null) {
-            then.accept(who);
+    public void identify(Caller caller, ResponseCallback callback, Consumer<AuthInfo> then) {
+        var authenticate = authenticate(caller);
+        if (authenticate != null) {
+            then.accept(authenticate);
             return;
         }
-        Runnable known = () -> {
-            var late = who(caller);
-            if (late != null) then.accept(late);
-            else reply.complete(Outcome.failure(EtcdError.INVALID_AUTH_TOKEN));
+        Runnable retry = () -> {
+            var retried = authenticate(caller);
+            if (retried != null) then.accept(retried);
+            else callback.complete(Outcome.failure(EtcdError.INVALID_AUTH_TOKEN));
         };
-        onceKnown(caller, known, refusal -> reply.complete(Outcome.failure(refusal)));
+        afterTokenApplied(caller, retry, authorize -> callback.complete(Outcome.failure(authorize)));
     }
 
     /**
      * Runs {@code then} once this member can validate the caller's token. Another member may have issued it a moment
-     * ago; in that case a linearizable read comes first, and {@code refused} receives its error.
+     * ago; in that case a linearizable read comes first, and {@code onError} receives its error.
      */
-    public void onceKnown(Caller caller, Runnable then, Consumer<EtcdError> refused) {
-        if (!isFromElsewhere(caller)) {
+    public void afterTokenApplied(Caller caller, Runnable then, Consumer<EtcdError> onError) {
+        if (!isTokenAhead(caller)) {
             then.run();
             return;
         }
@@ -143,29 +143,29 @@ public final class AccessControl {
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                refused.accept(refusal);
+            public void reject(EtcdError authorize) {
+                onError.accept(authorize);
             }
         });
     }
 
     /** Whether the token may have been issued by a member that has applied more entries than this one. */
-    public boolean isFromElsewhere(Caller caller) {
+    public boolean isTokenAhead(Caller caller) {
         var token = caller.token();
         var auth = member.state().auth();
         if (token == null || !auth.enabled()) return false;
         return switch (config.tokens()) {
-            case TokenProvider.Simple simple -> isFromLaterLogin(token);
-            case JwtTokenProvider signed -> {
-                var who = signed.check(token);
-                yield who != null && Long.compareUnsigned(who.authRevision(), auth.revision()) > 0;
+            case TokenProvider.Simple simple -> isSimpleTokenAhead(token);
+            case JwtTokenProvider jwt -> {
+                var authenticate = jwt.verify(token);
+                yield authenticate != null && Long.compareUnsigned(authenticate.authRevision(), auth.revision()) > 0;
             }
             case TokenProvider.None none -> false;
         };
     }
 
     /** A simple token ends with the log index of its Authenticate entry. */
-    private boolean isFromLaterLogin(String token) {
+    private boolean isSimpleTokenAhead(String token) {
         try {
             long index = Long.parseUnsignedLong(token, token.lastIndexOf('.') + 1, token.length(), 10);
             return Long.compareUnsigned(index, member.state().appliedIndex()) > 0;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Extracts the common name of a certificate. With {@code --client-cert-auth} it is the user name (spec A-20). */
 public final class CommonName {
-    private static final String OF_SESSION = CommonName.class.getName();
+    private static final String SESSION_KEY = CommonName.class.getName();
     private static final Object NONE = new Object();
 
     private CommonName() {}
@@ -19,15 +19,15 @@ public final class CommonName {
      * the session.
      */
     public static @Nullable String of(SSLSession session) {
-        var known = session.getValue(OF_SESSION);
-        if (known != null) return known instanceof String name ? name : null;
+        var cached = session.getValue(SESSION_KEY);
+        if (cached != null) return cached instanceof String name ? name : null;
         try {
             if (!(session.getPeerCertificates()[0] instanceof X509Certificate certificate)) return null;
             var name = of(certificate);
-            session.putValue(OF_SESSION, name);
+            session.putValue(SESSION_KEY, name);
             return name;
         } catch (SSLPeerUnverifiedException e) {
-            session.putValue(OF_SESSION, NONE);
+            session.putValue(SESSION_KEY, NONE);
             return null;
         }
     }
@@ -36,9 +36,9 @@ public final class CommonName {
     public static String of(X509Certificate certificate) {
         var name = "";
         try {
-            for (var part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                var found = part.toAttributes().get("CN");
-                if (found != null) name = String.valueOf(found.get());
+            for (var rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                var match = rdn.toAttributes().get("CN");
+                if (match != null) name = String.valueOf(match.get());
             }
         } catch (NamingException e) {
             return "";

@@ -22,45 +22,45 @@ public final class JwtTokenProvider implements TokenProvider {
     private static final String REVISION = "revision";
 
     /** Verifying a signature takes up to a hundred times as long as a Get, so valid tokens are cached. */
-    private static final long REMEMBERED_BYTES =
+    private static final long CACHE_BYTES =
             Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 100);
 
-    private static final int OBJECTS_BYTES = 200;
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
 
-    private record Proved(AuthInfo who, long endMillis) {}
+    private record VerifiedToken(AuthInfo who, long expiresAtMillis) {}
 
-    private final SecureDigestAlgorithm<Key, ?> method;
-    private final @Nullable Key signing;
+    private final SecureDigestAlgorithm<Key, ?> algorithm;
+    private final @Nullable Key signingKey;
     private final JwtParser parser;
-    private final Duration life;
-    private final Cache<String, Proved> proved = Caffeine.newBuilder()
+    private final Duration ttl;
+    private final Cache<String, VerifiedToken> cache = Caffeine.newBuilder()
             .executor(Runnable::run)
-            .maximumWeight(REMEMBERED_BYTES)
-            .weigher((String token, Proved about) ->
-                    token.length() + 2 * about.who.user().length() + OBJECTS_BYTES)
+            .maximumWeight(CACHE_BYTES)
+            .weigher((String token, VerifiedToken verified) ->
+                    token.length() + 2 * verified.who.user().length() + ENTRY_OVERHEAD_BYTES)
             .build();
 
     /**
-     * @param method the algorithm as RFC 7518 names it, e.g. {@code ES256}; tokens signed with another one are rejected
-     * @param signing the private key or shared secret; null if this member only verifies tokens
-     * @param checking the public key; the same as {@code signing} if that is a shared secret
-     * @param life time to live of a new token; using the token does not extend it
+     * @param algorithm the algorithm as RFC 7518 names it, e.g. {@code ES256}; tokens signed with another one are rejected
+     * @param signingKey the private key or shared secret; null if this member only verifies tokens
+     * @param verificationKey the public key; the same as {@code signingKey} if that is a shared secret
+     * @param ttl time to live of a new token; using the token does not extend it
      * @throws IllegalArgumentException if a key does not suit the algorithm, or the two keys do not match
      */
     @SuppressWarnings("unchecked") // the library checks the key type on use
-    public JwtTokenProvider(String method, @Nullable Key signing, Key checking, Duration life) {
-        this.method = (SecureDigestAlgorithm<Key, ?>) Jwts.SIG.get().forKey(method);
-        this.signing = signing;
-        this.life = life;
+    public JwtTokenProvider(String algorithm, @Nullable Key signingKey, Key verificationKey, Duration ttl) {
+        this.algorithm = (SecureDigestAlgorithm<Key, ?>) Jwts.SIG.get().forKey(algorithm);
+        this.signingKey = signingKey;
+        this.ttl = ttl;
         this.parser = Jwts.parser()
                 .sig()
                 .clear()
-                .add(this.method)
+                .add(this.algorithm)
                 .and()
-                .keyLocator(header -> checking)
+                .keyLocator(header -> verificationKey)
                 .build();
         try {
-            if (signing != null) parser.parseSignedClaims(sign("", 0, signing));
+            if (signingKey != null) parser.parseSignedClaims(sign("", 0, signingKey));
         } catch (JwtException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -68,7 +68,7 @@ public final class JwtTokenProvider implements TokenProvider {
 
     /** False if there is only a verification key. */
     public boolean canIssue() {
-        return signing != null;
+        return signingKey != null;
     }
 
     /**
@@ -78,36 +78,38 @@ public final class JwtTokenProvider implements TokenProvider {
      * @throws IllegalStateException unless {@link #canIssue}
      */
     public String issue(String user, long authRevision) {
-        if (signing == null) throw new IllegalStateException("no key to sign with");
-        return sign(user, authRevision, signing);
+        if (signingKey == null) throw new IllegalStateException("no key to sign with");
+        return sign(user, authRevision, signingKey);
     }
 
     private String sign(String user, long authRevision, Key key) {
         return Jwts.builder()
                 .claim(USER, user)
                 .claim(REVISION, authRevision)
-                .expiration(new Date(System.currentTimeMillis() + life.toMillis()))
-                .signWith(key, method)
+                .expiration(new Date(System.currentTimeMillis() + ttl.toMillis()))
+                .signWith(key, algorithm)
                 .compact();
     }
 
     /** Returns the identity in the token, or null if the token is invalid or has expired. */
-    public @Nullable AuthInfo check(String token) {
-        var known = proved.getIfPresent(token);
-        if (known == null) {
-            known = prove(token);
-            if (known == null) return null;
-            proved.put(token, known);
+    public @Nullable AuthInfo verify(String token) {
+        var verified = cache.getIfPresent(token);
+        if (verified == null) {
+            verified = parse(token);
+            if (verified == null) return null;
+            cache.put(token, verified);
         }
-        return System.currentTimeMillis() < known.endMillis ? known.who : null;
+        return System.currentTimeMillis() < verified.expiresAtMillis ? verified.who : null;
     }
 
-    private @Nullable Proved prove(String token) {
+    private @Nullable VerifiedToken parse(String token) {
         try {
             Claims claims = parser.parseSignedClaims(token).getPayload();
-            var end = claims.getExpiration();
+            var expiration = claims.getExpiration();
             return claims.get(USER) instanceof String user && claims.get(REVISION) instanceof Number revision
-                    ? new Proved(new AuthInfo(user, revision.longValue()), end == null ? Long.MAX_VALUE : end.getTime())
+                    ? new VerifiedToken(
+                            new AuthInfo(user, revision.longValue()),
+                            expiration == null ? Long.MAX_VALUE : expiration.getTime())
                     : null;
         } catch (JwtException | IllegalArgumentException e) {
             return null;

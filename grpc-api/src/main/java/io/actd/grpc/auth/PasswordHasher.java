@@ -17,49 +17,49 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
  */
 public final class PasswordHasher {
     /** bcrypt would silently truncate longer passwords. */
-    private static final int MOST_BYTES = 72;
+    private static final int MAX_PASSWORD_BYTES = 72;
 
-    private static final int WAITING = 128;
+    private static final int QUEUE_CAPACITY = 128;
 
     private static final int SALT_BYTES = 16;
 
     private final SecureRandom random = new SecureRandom();
     private final int cost;
-    private final ThreadPoolExecutor threads;
+    private final ThreadPoolExecutor executor;
 
     /**
      * @param cost the bcrypt work factor, 4 to 31
      */
     public PasswordHasher(int cost) {
         this.cost = cost;
-        int few = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
-        this.threads =
-                new ThreadPoolExecutor(few, few, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), task -> {
+        int threadCount = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+        this.executor = new ThreadPoolExecutor(
+                threadCount, threadCount, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_CAPACITY), task -> {
                     var thread = new Thread(task, "actd-passwords");
                     thread.setDaemon(true);
                     return thread;
                 });
-        threads.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     /** Runs a hashing task on the pool. Rejects the call if the queue is full, and fails it if the task throws. */
     public void run(UnaryCall call, Runnable task) {
         try {
-            threads.execute(() -> {
+            executor.execute(() -> {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    call.broken(e);
+                    call.fail(e);
                 }
             });
         } catch (RejectedExecutionException full) {
-            call.refuse(EtcdError.TOO_MANY_REQUESTS);
+            call.reject(EtcdError.TOO_MANY_REQUESTS);
         }
     }
 
     /** Whether the password exceeds bcrypt's limit of 72 bytes in UTF-8. */
     public static boolean isTooLong(String password) {
-        return password.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES;
+        return password.getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES;
     }
 
     /** Returns the hash in bcrypt's format, {@code $2a$10$…}. Slow: call it from a task of {@link #run}. */
@@ -86,7 +86,7 @@ public final class PasswordHasher {
         static boolean matches(byte[] password, String hash) {
             try {
                 return OpenBSDBCrypt.checkPassword(hash, password);
-            } catch (IllegalArgumentException | IndexOutOfBoundsException | DataLengthException notOfBcrypt) {
+            } catch (IllegalArgumentException | IndexOutOfBoundsException | DataLengthException malformedHash) {
                 return false;
             }
         }

@@ -19,13 +19,13 @@ final class AuditedStream {
     private static final int SMALL_BYTES = 512;
 
     /** An entry retains its request; {@code bytes} is the size of that request. */
-    private record Unanswered(Auditor.Entry entry, int bytes) {}
+    private record PendingRequest(Auditor.Entry entry, int bytes) {}
 
     private final Auditor audit;
     private final MethodDescriptor method;
     private final Caller caller;
     private final MemoryBudgets.Reservation memory;
-    private final Queue<Unanswered> unanswered = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingRequest> pending = new ConcurrentLinkedQueue<>();
 
     AuditedStream(Auditor audit, MethodDescriptor method, Caller caller, MemoryBudgets.Share calls) {
         this.memory = calls.reserve();
@@ -35,31 +35,31 @@ final class AuditedStream {
     }
 
     /** Completes with the request once the audit log has capacity for its record. */
-    <Q extends Message> CompletionStage<Q> received(Q request) {
-        boolean makesNone = request instanceof WatchRequest watch && !watch.hasCreateRequest();
-        var entry = makesNone ? null : audit.begin(method, request, caller);
+    <Q extends Message> CompletionStage<Q> onRequest(Q request) {
+        boolean expectsNoResponse = request instanceof WatchRequest watch && !watch.hasCreateRequest();
+        var entry = expectsNoResponse ? null : audit.begin(method, request, caller);
         if (entry != null) {
-            unanswered.add(new Unanswered(entry, request.getSerializedSize()));
+            pending.add(new PendingRequest(entry, request.getSerializedSize()));
             if (!resize(request.getSerializedSize())) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
-        return audit.room().thenApply(room -> request);
+        return audit.awaitCapacity().thenApply(capacity -> request);
     }
 
-    void sent(Message response) {
+    void onResponse(Message response) {
         if (response instanceof WatchResponse watch) {
             if (!watch.getCreated()) return;
-            var refused = new GrpcStatus(GrpcStatus.CANCELLED, watch.getCancelReason());
-            next(watch.getCanceled() ? refused : GrpcStatus.OK, response);
+            var rejected = new GrpcStatus(GrpcStatus.CANCELLED, watch.getCancelReason());
+            completeNext(watch.getCanceled() ? rejected : GrpcStatus.OK, response);
         } else {
-            next(GrpcStatus.OK, response);
+            completeNext(GrpcStatus.OK, response);
         }
     }
 
-    private void next(GrpcStatus status, Message response) {
-        var request = unanswered.poll();
+    private void completeNext(GrpcStatus status, Message response) {
+        var request = pending.poll();
         if (request == null) return;
         resize(-request.bytes());
-        request.entry().ended(status, response);
+        request.entry().complete(status, response);
     }
 
     /** Small requests are not counted, so that a keep-alive never fails because of other calls. */
@@ -67,9 +67,9 @@ final class AuditedStream {
         return Math.abs(bytes) < SMALL_BYTES || memory.tryResize(Math.max(0, memory.bytes() + bytes));
     }
 
-    void ended(GrpcStatus status) {
+    void onClose(GrpcStatus status) {
         memory.close();
-        for (var request = unanswered.poll(); request != null; request = unanswered.poll())
-            request.entry().ended(status, null);
+        for (var request = pending.poll(); request != null; request = pending.poll())
+            request.entry().complete(status, null);
     }
 }

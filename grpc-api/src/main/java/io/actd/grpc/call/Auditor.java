@@ -12,7 +12,7 @@ public interface Auditor {
     Entry begin(MethodDescriptor method, Message request, Caller caller);
 
     /** Returns a future that is incomplete while the audit log is full and no request may start. */
-    CompletableFuture<?> room();
+    CompletableFuture<?> awaitCapacity();
 
     /** The record of a request that has not completed yet. */
     interface Entry {
@@ -21,6 +21,6 @@ public interface Auditor {
          *
          * @param response null if there is none, or if it is streamed
          */
-        void ended(GrpcStatus status, @Nullable Message response);
+        void complete(GrpcStatus status, @Nullable Message response);
     }
 }

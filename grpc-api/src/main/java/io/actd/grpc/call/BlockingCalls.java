@@ -17,43 +17,44 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class BlockingCalls {
     private final ReadApi member;
     private final ActorSystem<?> system;
-    private final Duration leaderChecks;
+    private final Duration leaderCheckInterval;
     private final Set<UnaryCall> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     /**
-     * @param leaderChecks how often to check for a leader, if the caller requires one
+     * @param leaderCheckInterval how often to check for a leader, if the caller requires one
      */
-    BlockingCalls(ReadApi member, ActorSystem<?> system, Duration leaderChecks) {
+    BlockingCalls(ReadApi member, ActorSystem<?> system, Duration leaderCheckInterval) {
         this.member = member;
         this.system = system;
-        this.leaderChecks = leaderChecks;
+        this.leaderCheckInterval = leaderCheckInterval;
     }
 
-    void watch(UnaryCall call, CompletionStage<?> ended) {
+    void register(UnaryCall call, CompletionStage<?> terminated) {
         waiting.add(call);
-        ended.thenRun(() -> waiting.remove(call));
+        terminated.thenRun(() -> waiting.remove(call));
         if (stopped) call.abort(EtcdError.STOPPED);
-        if (call.caller().deadlineNanos() != 0) ended.thenRun(watchDeadline(call)::cancel);
-        if (call.caller().requireLeader()) ended.thenRun(watchLeader(call)::cancel);
+        if (call.caller().deadlineNanos() != 0) terminated.thenRun(scheduleDeadline(call)::cancel);
+        if (call.caller().requireLeader()) terminated.thenRun(scheduleLeaderChecks(call)::cancel);
     }
 
-    private Cancellable watchDeadline(UnaryCall call) {
+    private Cancellable scheduleDeadline(UnaryCall call) {
         return system.scheduler()
                 .scheduleOnce(
-                        call.caller().patience(),
+                        call.caller().remainingTime(),
                         () -> call.abort(EtcdError.DEADLINE_EXCEEDED),
                         system.executionContext());
     }
 
-    private Cancellable watchLeader(UnaryCall call) {
+    private Cancellable scheduleLeaderChecks(UnaryCall call) {
         var checksWithoutLeader = new AtomicInteger();
         Runnable check = () -> {
             if (member.status().hasLeader()) checksWithoutLeader.set(0);
             else if (checksWithoutLeader.incrementAndGet() >= StreamLifecycle.CHECKS_WITHOUT_LEADER)
                 call.abort(EtcdError.NO_LEADER);
         };
-        return system.scheduler().scheduleWithFixedDelay(leaderChecks, leaderChecks, check, system.executionContext());
+        return system.scheduler()
+                .scheduleWithFixedDelay(leaderCheckInterval, leaderCheckInterval, check, system.executionContext());
     }
 
     void stop() {

@@ -18,14 +18,14 @@ import org.apache.pekko.util.ByteString;
  */
 public final class BufferedResponse implements Iterator<ByteString> {
     /** Responses up to this size go straight to their connection, which accounts for them if they have to wait. */
-    public static final int LEAST_BYTES = 32 << 10;
+    public static final int THRESHOLD_BYTES = 32 << 10;
 
     /** The memory budget has no capacity for the response. */
-    public static final class NoRoom extends RuntimeException {
+    public static final class BudgetExhaustedException extends RuntimeException {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        private NoRoom() {
+        private BudgetExhaustedException() {
             super("memory budget for responses is exhausted", null, false, false);
         }
     }
@@ -38,7 +38,7 @@ public final class BufferedResponse implements Iterator<ByteString> {
 
     private final ByteString first;
     private final ByteString last;
-    private int taken;
+    private int emitted;
 
     private BufferedResponse(byte[] bytes) {
         // The connection pulls the last byte once it has sent the others. That byte is a copy, so the array is
@@ -50,31 +50,31 @@ public final class BufferedResponse implements Iterator<ByteString> {
     /**
      * Returns a source of the bytes, which holds their memory until it terminates.
      *
-     * @param bytes more than {@link #LEAST_BYTES}; must not be modified afterwards
-     * @param replies the memory budget for responses
-     * @throws NoRoom if the budget is exhausted
+     * @param bytes more than {@link #THRESHOLD_BYTES}; must not be modified afterwards
+     * @param responseMemory the memory budget for responses
+     * @throws BudgetExhaustedException if the budget is exhausted
      */
-    public static Source<ByteString, NotUsed> of(byte[] bytes, MemoryBudgets.Share replies) {
-        var answer = new BufferedResponse(bytes);
-        var held = hold(answer, bytes.length, replies);
-        return Source.fromIterator(() -> answer)
-                .watchTermination((none, ended) -> {
+    public static Source<ByteString, NotUsed> of(byte[] bytes, MemoryBudgets.Share responseMemory) {
+        var response = new BufferedResponse(bytes);
+        var held = reserve(response, bytes.length, responseMemory);
+        return Source.fromIterator(() -> response)
+                .watchTermination((none, terminated) -> {
                     // Scala's whenComplete would wake a thread of the common pool.
-                    ended.whenCompleteAsync((done, failure) -> held.clean(), Runnable::run);
+                    terminated.whenCompleteAsync((done, failure) -> held.clean(), Runnable::run);
                     return none;
                 })
-                .backpressureTimeout(IncrementalResponse.PATIENCE)
+                .backpressureTimeout(IncrementalResponse.STALL_TIMEOUT)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
     }
 
     /**
      * Reserves memory for a strict response, and returns the value of its {@link #RELEASE} attribute.
      *
-     * @throws NoRoom if the budget is exhausted
+     * @throws BudgetExhaustedException if the budget is exhausted
      */
-    public static Runnable hold(int bytes, MemoryBudgets.Share replies) {
+    public static Runnable reserve(int bytes, MemoryBudgets.Share responseMemory) {
         return new Runnable() {
-            private final Cleaner.Cleanable held = hold(this, bytes, replies);
+            private final Cleaner.Cleanable held = reserve(this, bytes, responseMemory);
 
             @Override
             public void run() {
@@ -83,19 +83,19 @@ public final class BufferedResponse implements Iterator<ByteString> {
         };
     }
 
-    private static Cleaner.Cleanable hold(Object owner, long bytes, MemoryBudgets.Share replies) {
-        if (!replies.tryAcquire(bytes)) throw new NoRoom();
-        return IncrementalResponse.FORGOTTEN.register(owner, () -> replies.release(bytes));
+    private static Cleaner.Cleanable reserve(Object owner, long bytes, MemoryBudgets.Share responseMemory) {
+        if (!responseMemory.tryAcquire(bytes)) throw new BudgetExhaustedException();
+        return IncrementalResponse.CLEANER.register(owner, () -> responseMemory.release(bytes));
     }
 
     @Override
     public boolean hasNext() {
-        return taken < 2;
+        return emitted < 2;
     }
 
     @Override
     public ByteString next() {
-        return switch (taken++) {
+        return switch (emitted++) {
             case 0 -> first;
             case 1 -> last;
             default -> throw new NoSuchElementException();

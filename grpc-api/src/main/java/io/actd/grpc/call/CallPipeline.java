@@ -27,43 +27,43 @@ public final class CallPipeline {
     private static final long OPERATION_BYTES = 150;
 
     private final ReadApi member;
-    private final BiFunction<Caller, Permission, @Nullable EtcdError> rights;
+    private final BiFunction<Caller, Permission, @Nullable EtcdError> authorizer;
     private final ApiMetrics metrics;
-    private final SharedKillSwitch ending = KillSwitches.shared("api-streams");
-    private final BlockingCalls longCalls;
+    private final SharedKillSwitch streamKillSwitch = KillSwitches.shared("api-streams");
+    private final BlockingCalls blockingCalls;
     private final Duration electionTimeout;
     private final @Nullable Auditor audit;
 
     /**
-     * @param rights returns the error if the caller lacks the permission, otherwise null
+     * @param authorizer returns the error if the caller lacks the permission, otherwise null
      * @param electionTimeout the interval of the leader checks of spec W-29
      * @param audit null if the audit log is disabled
      */
     public CallPipeline(
             ReadApi member,
-            BiFunction<Caller, Permission, @Nullable EtcdError> rights,
+            BiFunction<Caller, Permission, @Nullable EtcdError> authorizer,
             ApiMetrics metrics,
             ActorSystem<?> system,
             Duration electionTimeout,
             @Nullable Auditor audit) {
         this.audit = audit;
         this.member = member;
-        this.rights = rights;
+        this.authorizer = authorizer;
         this.metrics = metrics;
-        this.longCalls = new BlockingCalls(member, system, electionTimeout);
+        this.blockingCalls = new BlockingCalls(member, system, electionTimeout);
         this.electionTimeout = electionTimeout;
     }
 
     /** Serves a unary call. Never throws; the response is written now or later, on any thread. */
     public <Q extends Message> UnaryCall serve(
-            RpcMethod.Unary<Q> method, Q request, Caller caller, ResponseWriter answer) {
+            RpcMethod.Unary<Q> method, Q request, Caller caller, ResponseWriter writer) {
         var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
         var audited = audit == null ? null : audit.begin(method.descriptor(), request, caller);
-        var call = new UnaryCall(method, caller, answer, longCalls, audited, memory);
+        var call = new UnaryCall(method, caller, writer, blockingCalls, audited, memory);
         if (!memory.tryResize(heapBytes(request)) && !isStatus(method, request))
             call.finish(null, new RpcException(EtcdError.TOO_MANY_REQUESTS));
-        else if (audit == null || audit.room().isDone()) serve(method, request, call);
-        else audit.room().thenRunAsync(() -> serve(method, request, call), member.blockingExecutor());
+        else if (audit == null || audit.awaitCapacity().isDone()) serve(method, request, call);
+        else audit.awaitCapacity().thenRunAsync(() -> serve(method, request, call), member.blockingExecutor());
         return call;
     }
 
@@ -74,17 +74,17 @@ public final class CallPipeline {
 
     /** An overloaded member still reports its status. */
     private static boolean isStatus(RpcMethod method, Message request) {
-        return method.tellsHowTheMemberIs() && request.getSerializedSize() == 0;
+        return method.isStatus() && request.getSerializedSize() == 0;
     }
 
     private <Q extends Message> void serve(RpcMethod.Unary<Q> method, Q request, UnaryCall call) {
         var caller = call.caller();
         try {
-            method.counters().received(request.getSerializedSize());
-            metrics.clientRequest(false, caller.apiVersion());
-            var refusal = refusal(method, caller);
-            if (refusal == null) method.body().serve(request, call).whenComplete(call::finish);
-            else call.finish(null, new RpcException(refusal));
+            method.counters().recordReceived(request.getSerializedSize());
+            metrics.recordClientRequest(false, caller.apiVersion());
+            var checkAdmission = checkAdmission(method, caller);
+            if (checkAdmission == null) method.body().serve(request, call).whenComplete(call::finish);
+            else call.finish(null, new RpcException(checkAdmission));
         } catch (RuntimeException | StackOverflowError e) {
             call.finish(null, e);
         }
@@ -98,39 +98,39 @@ public final class CallPipeline {
     public <Q extends Message> Source<StreamMessage, NotUsed> serve(
             RpcMethod.Streaming<Q> method, Source<Q, NotUsed> requests, Caller caller) {
         var counters = method.counters();
-        long mark = counters.started();
-        metrics.clientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
-        var refusal = refusal(method, caller);
-        if (refusal != null) {
-            counters.handled(refusal.code(), mark);
-            throw new RpcException(refusal);
+        long startNanos = counters.recordStarted();
+        metrics.recordClientRequest(method.descriptor().isServerStreaming(), caller.apiVersion());
+        var checkAdmission = checkAdmission(method, caller);
+        if (checkAdmission != null) {
+            counters.recordHandled(checkAdmission.code(), startNanos);
+            throw new RpcException(checkAdmission);
         }
         var audited = audit == null
                 ? null
                 : new AuditedStream(
                         audit, method.descriptor(), caller, caller.memory(MemoryBudgets.Budget.CALLS, member.memory()));
-        var counted = (audited == null ? requests : requests.mapAsync(1, audited::received)).map(request -> {
-            counters.received(request.getSerializedSize());
+        var counted = (audited == null ? requests : requests.mapAsync(1, audited::onRequest)).map(request -> {
+            counters.recordReceived(request.getSerializedSize());
             return request;
         });
         return method.body()
                 .serve(counted, caller)
-                .via(ending.flow())
-                .via(new StreamLifecycle(counters, mark, caller, electionTimeout, member, audited));
+                .via(streamKillSwitch.flow())
+                .via(new StreamLifecycle(counters, startNanos, caller, electionTimeout, member, audited));
     }
 
     /** Fails all streams and all blocking calls with {@code etcdserver: server stopped} (spec W-33). */
     public void stop() {
-        ending.abort(new RpcException(EtcdError.STOPPED));
-        longCalls.stop();
+        streamKillSwitch.abort(new RpcException(EtcdError.STOPPED));
+        blockingCalls.stop();
     }
 
     /** Steps 2 to 4 of spec O-1, then authentication and authorization. Returns null if the call is admitted. */
-    private @Nullable EtcdError refusal(RpcMethod method, Caller caller) {
+    private @Nullable EtcdError checkAdmission(RpcMethod method, Caller caller) {
         if (method.requires().voter() && member.isLearner()) return EtcdError.NOT_SUPPORTED_FOR_LEARNER; // spec M-14
-        if (member.state().isCorrupt() && !method.tellsHowTheMemberIs()) return EtcdError.STORE_CORRUPT;
+        if (member.state().isCorrupt() && !method.isStatus()) return EtcdError.STORE_CORRUPT;
         if (!caller.apiVersionIsUtf8()) return EtcdError.INVALID_CLIENT_API_VERSION;
         if (caller.requireLeader() && !member.status().hasLeader()) return EtcdError.NO_LEADER; // spec MD-2
-        return rights.apply(caller, method.requires().value());
+        return authorizer.apply(caller, method.requires().value());
     }
 }

@@ -44,8 +44,8 @@ public record Caller(
     }
 
     /** Returns the share of the budget that this call is charged to: its connection's, or else the member's. */
-    public MemoryBudgets.Share memory(MemoryBudgets.Budget holder, MemoryBudgets member) {
-        return (connectionMemory == null ? member : connectionMemory).of(holder);
+    public MemoryBudgets.Share memory(MemoryBudgets.Budget budget, MemoryBudgets member) {
+        return (connectionMemory == null ? member : connectionMemory).of(budget);
     }
 
     /** False if the bytes of {@code client-api-version} were not UTF-8 (spec errors.md §1). */
@@ -62,11 +62,11 @@ public record Caller(
     }
 
     /** Returns the time until the deadline, zero if it has passed. Only for callers with a deadline. */
-    public Duration patience() {
+    public Duration remainingTime() {
         return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
-    boolean stoppedWaiting() {
+    boolean isPastDeadline() {
         return deadlineNanos != 0 && System.nanoTime() - deadlineNanos > 0;
     }
 }

@@ -42,7 +42,7 @@ public record GrpcStatus(int code, String message) {
 
     public static final GrpcStatus OK = new GrpcStatus(0, "");
     /** The client cancelled the call or disconnected. */
-    public static final GrpcStatus CLIENT_LEFT = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
+    public static final GrpcStatus CONTEXT_CANCELED = new GrpcStatus(GrpcStatus.CANCELLED, "context canceled");
 
     /** Returns the name of the code, e.g. {@code InvalidArgument}. */
     public String name() {
@@ -50,8 +50,8 @@ public record GrpcStatus(int code, String message) {
     }
 
     /** Returns the status with the code and text of the error. */
-    public static GrpcStatus of(EtcdError refusal) {
-        return new GrpcStatus(refusal.code(), refusal.text());
+    public static GrpcStatus of(EtcdError error) {
+        return new GrpcStatus(error.code(), error.text());
     }
 
     /** Returns grpc-go's status for a message whose length does not fit a signed int. */

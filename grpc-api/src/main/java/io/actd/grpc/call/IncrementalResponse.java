@@ -25,10 +25,10 @@ public final class IncrementalResponse<T> {
     /**
      * How long a client may read nothing before the rest of the response is dropped, because unread parts use memory.
      */
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /** Frees the memory of responses that the HTTP layer abandons when their connection closes. */
-    static final Cleaner FORGOTTEN = Cleaner.create();
+    static final Cleaner CLEANER = Cleaner.create();
 
     /**
      * An open response.
@@ -36,14 +36,14 @@ public final class IncrementalResponse<T> {
      * @param next returns the next part, or null after the last; may block
      * @param close releases the resources of the response; called on any thread
      */
-    public record Parts<T>(Supplier<@Nullable T> next, Runnable close) {}
+    public record PartReader<T>(Supplier<@Nullable T> next, Runnable close) {}
 
     private final Supplier<@Nullable T> next;
-    private final Cleaner.Cleanable held;
+    private final Cleaner.Cleanable cleanable;
 
-    private IncrementalResponse(Parts<T> parts) {
+    private IncrementalResponse(PartReader<T> parts) {
         this.next = parts.next();
-        this.held = FORGOTTEN.register(this, parts.close());
+        this.cleanable = CLEANER.register(this, parts.close());
     }
 
     /**
@@ -51,12 +51,12 @@ public final class IncrementalResponse<T> {
      *
      * @param open starts reading; like every blocking step, it runs on {@code reads}
      */
-    public static <T> Source<T, NotUsed> of(Supplier<Parts<T>> open, Executor reads) {
+    public static <T> Source<T, NotUsed> of(Supplier<PartReader<T>> open, Executor reads) {
         return Source.unfoldResourceAsync(
                         () -> CompletableFuture.supplyAsync(() -> new IncrementalResponse<>(open.get()), reads),
-                        (IncrementalResponse<T> answer) -> CompletableFuture.supplyAsync(answer::next, reads),
+                        (IncrementalResponse<T> response) -> CompletableFuture.supplyAsync(response::next, reads),
                         IncrementalResponse::close)
-                .backpressureTimeout(PATIENCE)
+                .backpressureTimeout(STALL_TIMEOUT)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
     }
 
@@ -65,7 +65,7 @@ public final class IncrementalResponse<T> {
     }
 
     private CompletionStage<Done> close() {
-        held.clean();
+        cleanable.clean();
         return CompletableFuture.completedFuture(Done.getInstance());
     }
 }

@@ -12,7 +12,7 @@ public final class Metadata {
     private static final String BEARER = "Bearer ";
 
     /** Clients may send 99999999H, but Pekko's timers accept at most 248 days. */
-    private static final long FOREVER = TimeUnit.DAYS.toNanos(100);
+    private static final long MAX_TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(100);
 
     private static final long MALFORMED = -1;
 
@@ -45,19 +45,19 @@ public final class Metadata {
      * Sets the deadline from a {@code grpc-timeout} value. Returns false if the value is malformed (spec wire.md §8.5).
      */
     public boolean addTimeout(String timeout) {
-        long nanos = nanos(timeout);
-        endAfter(nanos);
-        return nanos != MALFORMED;
+        long parseTimeoutNanos = parseTimeoutNanos(timeout);
+        setDeadlineAfter(parseTimeoutNanos);
+        return parseTimeoutNanos != MALFORMED;
     }
 
     /** Sets the deadline of the call, counted from now. */
-    public void endAfter(long nanos) {
-        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(nanos, FOREVER));
+    public void setDeadlineAfter(long parseTimeoutNanos) {
+        deadlineNanos = Math.max(1, System.nanoTime() + Math.min(parseTimeoutNanos, MAX_TIMEOUT_NANOS));
     }
 
     /** Returns the caller that sent this metadata with the request. */
     public Caller caller(HttpRequest request) {
-        var login = token != null ? token : authorization;
+        var credential = token != null ? token : authorization;
         var tls = gateway
                 ? null
                 : request.getAttribute(AttributeKeys.sslSession)
@@ -65,7 +65,9 @@ public final class Metadata {
                         .orElse(null);
         return new Caller(
                 request.getAttribute(AttributeKeys.remoteAddress).orElse(RemoteAddresses.UNKNOWN),
-                login != null && login.startsWith(BEARER) ? login.substring(BEARER.length()) : login, // spec A-18
+                credential != null && credential.startsWith(BEARER)
+                        ? credential.substring(BEARER.length())
+                        : credential, // spec A-18
                 tls,
                 "true".equals(leader),
                 version,
@@ -77,7 +79,7 @@ public final class Metadata {
     /**
      * Parses up to eight digits and a unit, such as {@code 5S} or {@code 250m}; otherwise returns {@link #MALFORMED}.
      */
-    static long nanos(String timeout) {
+    static long parseTimeoutNanos(String timeout) {
         int digits = timeout.length() - 1;
         if (digits < 1 || digits > 8) return MALFORMED;
         long amount = 0;

@@ -65,7 +65,7 @@ public final class MethodTable {
     }
 
     private RpcMethod bind(MethodDescriptor descriptor, Object service) {
-        var target = new Target(
+        var target = new BoundMethod(
                 service,
                 Stream.of(service.getClass().getMethods())
                         .filter(method -> method.getName().equalsIgnoreCase(descriptor.getName())
@@ -97,14 +97,14 @@ public final class MethodTable {
 
     private ApiMetrics.Rpc counters(MethodDescriptor method) {
         var kind = method.isClientStreaming()
-                ? method.isServerStreaming() ? ApiMetrics.Kind.BIDI_STREAM : ApiMetrics.Kind.CLIENT_STREAM
-                : method.isServerStreaming() ? ApiMetrics.Kind.SERVER_STREAM : ApiMetrics.Kind.UNARY;
+                ? method.isServerStreaming() ? ApiMetrics.RpcType.BIDI_STREAM : ApiMetrics.RpcType.CLIENT_STREAM
+                : method.isServerStreaming() ? ApiMetrics.RpcType.SERVER_STREAM : ApiMetrics.RpcType.UNARY;
         return metrics.rpc(method.getService().getFullName(), method.getName(), kind);
     }
 
     /** A method of a generated interface, and its implementation. */
     @SuppressWarnings("unchecked") // the interface is generated from the descriptor
-    private record Target(Object service, java.lang.reflect.Method method) {
+    private record BoundMethod(Object service, java.lang.reflect.Method method) {
         /** Parsed unknown fields take many times their encoded size, and would be replicated and stored with a permission. */
         Parser<Message> parser() {
             var parameter = method.getGenericParameterTypes()[0];

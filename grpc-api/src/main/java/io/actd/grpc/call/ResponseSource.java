@@ -35,13 +35,13 @@ public record ResponseSource(Supplier<ResponseReader> open, Executor executor, b
         return new RpcException(EtcdError.RESPONSE_DROPPED);
     }
 
-    private IncrementalResponse.Parts<ByteString> begin(Format format) {
+    private IncrementalResponse.PartReader<ByteString> begin(Format format) {
         var reader = open.get();
         try {
             long sizeBytes = reader.prepare();
             if (sizeBytes > Integer.MAX_VALUE) throw new RpcException(GrpcStatus.tooLarge(sizeBytes));
             var encoder = format.encoder(reader.skeleton().getDescriptorForType(), (int) sizeBytes);
-            return new IncrementalResponse.Parts<>(
+            return new IncrementalResponse.PartReader<>(
                     () -> {
                         var part = reader.next();
                         return part == null ? null : ByteString.fromArrayUnsafe(encoder.apply(part));

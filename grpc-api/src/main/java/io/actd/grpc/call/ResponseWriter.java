@@ -11,7 +11,7 @@ public interface ResponseWriter {
     boolean ok(ResponseSource response);
 
     /** Sends an error status. Returns false if the call has already completed. Never throws. */
-    boolean failed(GrpcStatus status);
+    boolean fail(GrpcStatus status);
 
     /** Runs the action if the client cancels the call or its connection closes. */
     void whenAbandoned(Runnable action);

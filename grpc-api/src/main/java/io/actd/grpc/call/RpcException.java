@@ -28,13 +28,13 @@ public final class RpcException extends RuntimeException {
     }
 
     /** Uses the code and text of the error. */
-    public RpcException(EtcdError refusal) {
-        this(GrpcStatus.of(refusal));
+    public RpcException(EtcdError error) {
+        this(GrpcStatus.of(error));
     }
 
     /** Throws the error unless it is null. */
-    public static void check(@Nullable EtcdError refusal) {
-        if (refusal != null) throw new RpcException(refusal);
+    public static void throwIfError(@Nullable EtcdError error) {
+        if (error != null) throw new RpcException(error);
     }
 
     /** Maps a failure to the status that the client receives. Unexpected failures are logged. */
@@ -43,7 +43,7 @@ public final class RpcException extends RuntimeException {
             case RpcException known -> known;
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
             case RequestException rejected -> new RpcException(rejected.error());
-            case ReadCompactedException overtaken -> new RpcException(EtcdError.COMPACTED);
+            case ReadCompactedException compacted -> new RpcException(EtcdError.COMPACTED);
             case BackendClosedException closed -> new RpcException(EtcdError.STOPPED);
             default -> {
                 log.error("failed to serve RPC", failure);

@@ -18,7 +18,7 @@ public sealed interface RpcMethod {
     ApiMetrics.Rpc counters();
 
     /** True only for Status, which is served even by a corrupt or overloaded member. */
-    default boolean tellsHowTheMemberIs() {
+    default boolean isStatus() {
         return descriptor().getFullName().equals("etcdserverpb.Maintenance.Status");
     }
 
@@ -27,7 +27,7 @@ public sealed interface RpcMethod {
             MethodDescriptor descriptor,
             Requires requires,
             ApiMetrics.Rpc counters,
-            Parser<Q> requests,
+            Parser<Q> parser,
             UnaryBody<Q> body)
             implements RpcMethod {}
 
@@ -40,7 +40,7 @@ public sealed interface RpcMethod {
             MethodDescriptor descriptor,
             Requires requires,
             ApiMetrics.Rpc counters,
-            Parser<Q> requests,
+            Parser<Q> parser,
             boolean inParts,
             StreamBody<Q> body)
             implements RpcMethod {

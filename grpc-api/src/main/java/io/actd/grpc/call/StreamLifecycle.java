@@ -28,28 +28,28 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
     private final Outlet<StreamMessage> out = Outlet.create("StreamLifecycle.out");
     private final FlowShape<StreamMessage, StreamMessage> shape = FlowShape.of(in, out);
     private final ApiMetrics.Rpc counters;
-    private final long mark;
+    private final long startNanos;
     private final Caller caller;
-    private final Duration leaderChecks;
+    private final Duration leaderCheckInterval;
     private final ReadApi member;
     private final @Nullable AuditedStream audited;
 
     /**
-     * @param leaderChecks how often to check for a leader, if the caller requires one
+     * @param leaderCheckInterval how often to check for a leader, if the caller requires one
      * @param audited null if the audit log is disabled
      */
     StreamLifecycle(
             ApiMetrics.Rpc counters,
-            long mark,
+            long startNanos,
             Caller caller,
-            Duration leaderChecks,
+            Duration leaderCheckInterval,
             ReadApi member,
             @Nullable AuditedStream audited) {
         this.audited = audited;
         this.counters = counters;
-        this.mark = mark;
+        this.startNanos = startNanos;
         this.caller = caller;
-        this.leaderChecks = leaderChecks;
+        this.leaderCheckInterval = leaderCheckInterval;
         this.member = member;
     }
 
@@ -65,7 +65,7 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
 
     private final class Logic extends TimerGraphStageLogic {
         private int checksWithoutLeader;
-        private GrpcStatus status = GrpcStatus.CLIENT_LEFT; // unless the stream completes or fails
+        private GrpcStatus status = GrpcStatus.CONTEXT_CANCELED; // unless the stream completes or fails
 
         Logic() {
             super(shape);
@@ -77,8 +77,9 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
                         fail(new RpcException(EtcdError.STORE_CORRUPT));
                         return;
                     }
-                    counters.sent(response.sizeBytes());
-                    if (audited != null && response instanceof StreamMessage.Whole whole) audited.sent(whole.message());
+                    counters.recordSent(response.sizeBytes());
+                    if (audited != null && response instanceof StreamMessage.Whole whole)
+                        audited.onResponse(whole.message());
                     push(out, response);
                 }
 
@@ -104,8 +105,8 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
 
         @Override
         public void preStart() {
-            if (caller.requireLeader()) scheduleAtFixedRate(LEADER, leaderChecks, leaderChecks);
-            if (caller.deadlineNanos() != 0) scheduleOnce(DEADLINE, caller.patience());
+            if (caller.requireLeader()) scheduleAtFixedRate(LEADER, leaderCheckInterval, leaderCheckInterval);
+            if (caller.deadlineNanos() != 0) scheduleOnce(DEADLINE, caller.remainingTime());
         }
 
         @Override
@@ -122,8 +123,8 @@ final class StreamLifecycle extends GraphStage<FlowShape<StreamMessage, StreamMe
 
         @Override
         public void postStop() {
-            counters.handled(status.code(), mark);
-            if (audited != null) audited.ended(status);
+            counters.recordHandled(status.code(), startNanos);
+            if (audited != null) audited.onClose(status);
         }
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * outcome wins, on any thread.
  *
  * <p>A deadline sets no timer: the member responds to everything within its request timeout (spec OP-61), and clients
- * enforce their own deadlines. This class only suppresses late responses. {@link #mayWait} changes that.
+ * enforce their own deadlines. This class only suppresses late responses. {@link #markBlocking} changes that.
  */
 public final class UnaryCall implements ResponseCallback {
     static final Context.Key<UnaryCall> KEY = Context.key("call");
@@ -35,19 +35,19 @@ public final class UnaryCall implements ResponseCallback {
     private final CompletableFuture<Message> response = new CompletableFuture<>();
     private final RpcMethod.Unary<?> method;
     private final Caller caller;
-    private final ResponseWriter answer;
+    private final ResponseWriter writer;
     private final Auditor.@Nullable Entry audited;
-    private final BlockingCalls longCalls;
+    private final BlockingCalls blockingCalls;
     private final MemoryBudgets.Reservation requestMemory;
-    private final CompletableFuture<GrpcStatus> ended = new CompletableFuture<>();
-    private final long mark;
+    private final CompletableFuture<GrpcStatus> completion = new CompletableFuture<>();
+    private final long startNanos;
     /** Null if the call is not traced. */
     private final ApiMetrics.@Nullable Trace trace;
 
     private volatile @Nullable Attached attached;
 
     /** The error to send if there is no memory for the response. */
-    private EtcdError noRoom = EtcdError.TOO_MANY_REQUESTS;
+    private EtcdError outOfMemoryError = EtcdError.TOO_MANY_REQUESTS;
 
     /**
      * @param audited null if the call is not audited
@@ -56,17 +56,17 @@ public final class UnaryCall implements ResponseCallback {
     UnaryCall(
             RpcMethod.Unary<?> method,
             Caller caller,
-            ResponseWriter answer,
-            BlockingCalls longCalls,
+            ResponseWriter writer,
+            BlockingCalls blockingCalls,
             Auditor.@Nullable Entry audited,
             MemoryBudgets.Reservation requestMemory) {
         this.requestMemory = requestMemory;
         this.audited = audited;
         this.method = method;
         this.caller = caller;
-        this.answer = answer;
-        this.longCalls = longCalls;
-        this.mark = method.counters().started();
+        this.writer = writer;
+        this.blockingCalls = blockingCalls;
+        this.startNanos = method.counters().recordStarted();
         this.trace = method.counters().trace(caller.traceParent());
     }
 
@@ -76,7 +76,7 @@ public final class UnaryCall implements ResponseCallback {
     }
 
     /**
-     * Returns the stage that {@link #ok}, {@link #refuse} and {@link #broken} complete. A streamed response has no
+     * Returns the stage that {@link #ok}, {@link #reject} and {@link #fail} complete. A streamed response has no
      * key-values here.
      */
     @SuppressWarnings("unchecked") // the actors respond with the type that belongs to the request
@@ -93,25 +93,25 @@ public final class UnaryCall implements ResponseCallback {
      * Declares that the call may wait indefinitely. From now on it fails if its client goes away, or as
      * {@link BlockingCalls} describes; {@code onFailure} then runs.
      */
-    public void mayWait(Runnable onFailure) {
+    public void markBlocking(Runnable onFailure) {
         requestMemory.close(); // the service limits such calls itself
-        ended.thenAccept(status -> {
+        completion.thenAccept(status -> {
             if (!status.equals(GrpcStatus.OK)) onFailure.run();
         });
-        answer.whenAbandoned(() -> abort(GrpcStatus.CLIENT_LEFT));
-        longCalls.watch(this, ended);
+        writer.whenAbandoned(() -> abort(GrpcStatus.CONTEXT_CANCELED));
+        blockingCalls.register(this, completion);
     }
 
     /** Links the trace of this call to the proposal with this request id. */
-    public void proposed(long requestId) {
-        if (trace != null) trace.proposed(requestId);
+    public void onProposed(long requestId) {
+        if (trace != null) trace.onProposed(requestId);
     }
 
     @Override
     public void complete(Outcome outcome) {
         switch (outcome) {
             case Outcome.Success ok -> ok(ok.response());
-            case Outcome.Failure refused -> refuse(refused.error());
+            case Outcome.Failure rejected -> reject(rejected.error());
         }
     }
 
@@ -120,8 +120,8 @@ public final class UnaryCall implements ResponseCallback {
      * otherwise while it is sent. If that fails, the client receives {@link EtcdError#RESPONSE_DROPPED}, because any
      * other error would imply that the write was not applied.
      */
-    public ResponseCallback writeReply(ReadApi member, Executor encoding) {
-        noRoom = EtcdError.RESPONSE_DROPPED;
+    public ResponseCallback writeCallback(ReadApi member, Executor encoding) {
+        outOfMemoryError = EtcdError.RESPONSE_DROPPED;
         return new ResponseCallback() {
             @Override
             public void complete(Outcome outcome) {
@@ -139,7 +139,7 @@ public final class UnaryCall implements ResponseCallback {
                     var reader = response.open(caller.memory(MemoryBudgets.Budget.REPLIES, member.memory()));
                     return () -> encoding.execute(() -> sendInParts(reader, member));
                 } catch (RequestException noMemory) {
-                    return () -> refuse(EtcdError.RESPONSE_DROPPED);
+                    return () -> reject(EtcdError.RESPONSE_DROPPED);
                 }
             }
         };
@@ -149,7 +149,7 @@ public final class UnaryCall implements ResponseCallback {
         try (reader) {
             ok(reader.readAll());
         } catch (RuntimeException e) {
-            broken(ResponseSource.dropped(e));
+            fail(ResponseSource.dropped(e));
         }
     }
 
@@ -181,18 +181,18 @@ public final class UnaryCall implements ResponseCallback {
     }
 
     private void ok(Message head, ResponseSource streamed, Runnable discard) {
-        IncrementalResponse.FORGOTTEN.register(streamed, discard);
+        IncrementalResponse.CLEANER.register(streamed, discard);
         attached = new Attached(streamed, discard);
         if (!response.complete(head)) discard.run();
     }
 
     /** Fails the call with this error, unless it has already completed. */
-    public void refuse(EtcdError refusal) {
-        broken(new RpcException(refusal));
+    public void reject(EtcdError error) {
+        fail(new RpcException(error));
     }
 
     /** Fails with the status of an {@link RpcException}, or with an internal error if the failure is unexpected. */
-    public void broken(Throwable failure) {
+    public void fail(Throwable failure) {
         response.completeExceptionally(failure);
     }
 
@@ -205,39 +205,39 @@ public final class UnaryCall implements ResponseCallback {
             abort(RpcException.of(Objects.requireNonNull(failure)).status());
             return;
         }
-        if (caller.stoppedWaiting()) abort(EtcdError.DEADLINE_EXCEEDED);
+        if (caller.isPastDeadline()) abort(EtcdError.DEADLINE_EXCEEDED);
         if (large == null) send(message);
-        else if (answer.ok(large.response()))
-            ended(GrpcStatus.OK, large.response().write() ? message : null);
+        else if (writer.ok(large.response()))
+            recordCompletion(GrpcStatus.OK, large.response().write() ? message : null);
         else large.discard().run();
     }
 
     private void send(Message message) {
         try {
-            if (answer.ok(message)) {
-                method.counters().sent(message.getSerializedSize());
-                ended(GrpcStatus.OK, message);
+            if (writer.ok(message)) {
+                method.counters().recordSent(message.getSerializedSize());
+                recordCompletion(GrpcStatus.OK, message);
             }
-        } catch (BufferedResponse.NoRoom e) {
-            abort(noRoom);
+        } catch (BufferedResponse.BudgetExhaustedException e) {
+            abort(outOfMemoryError);
         } catch (RuntimeException e) {
             abort(RpcException.of(e).status());
         }
     }
 
     /** Fails the call at once. The service may still be working on the request, so it keeps its memory. */
-    public void abort(EtcdError refusal) {
-        abort(GrpcStatus.of(refusal));
+    public void abort(EtcdError error) {
+        abort(GrpcStatus.of(error));
     }
 
     private void abort(GrpcStatus status) {
-        if (answer.failed(status)) ended(status, null);
+        if (writer.fail(status)) recordCompletion(status, null);
     }
 
-    private void ended(GrpcStatus status, @Nullable Message message) {
-        method.counters().handled(status.code(), mark);
-        if (trace != null) trace.ended(status.code());
-        if (audited != null) audited.ended(status, message);
-        ended.complete(status);
+    private void recordCompletion(GrpcStatus status, @Nullable Message message) {
+        method.counters().recordHandled(status.code(), startNanos);
+        if (trace != null) trace.finish(status.code());
+        if (audited != null) audited.complete(status, message);
+        completion.complete(status);
     }
 }

@@ -17,15 +17,15 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** A watch that waits until one of a few keys is deleted. */
 final class DeletionWatch implements WatchResponseSink {
     private final CompletableFuture<ActorRef<WatchStream.Command>> stream = new CompletableFuture<>();
-    private final CompletableFuture<Done> over = new CompletableFuture<>();
-    private final BooleanSupplier allThere;
+    private final CompletableFuture<Done> deletion = new CompletableFuture<>();
+    private final BooleanSupplier allExist;
 
     /**
      * Watches from the current revision, and checks once that the keys still exist. A watch from an earlier revision
      * would read all changes since then, which takes minutes if thousands of callers start waiting while others write.
      */
-    DeletionWatch(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allThere) {
-        this.allThere = allThere;
+    DeletionWatch(ActorRef<WatchHub.Command> hub, List<ByteString> keys, BooleanSupplier allExist) {
+        this.allExist = allExist;
         for (var key : keys) {
             var create = WatchCreateRequest.newBuilder().setKey(key).addFilters(WatchCreateRequest.FilterType.NOPUT);
             var request = WatchRequest.newBuilder().setCreateRequest(create).build();
@@ -39,8 +39,8 @@ final class DeletionWatch implements WatchResponseSink {
     }
 
     /** Completes when a key was or may have been deleted. The caller must then check which keys exist. */
-    CompletableFuture<Done> over() {
-        return over;
+    CompletableFuture<Done> deletion() {
+        return deletion;
     }
 
     void close() {
@@ -51,17 +51,17 @@ final class DeletionWatch implements WatchResponseSink {
     public void send(List<WatchResponse> responses) {
         tell(WatchStream.Delivered.INSTANCE);
         for (var response : responses) {
-            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !allThere.getAsBoolean());
+            boolean deleted = response.getEventsCount() > 0 || (response.getCreated() && !allExist.getAsBoolean());
             if (!deleted && !response.getCanceled()) continue;
             close();
             if (WaitQueues.isRejected(response))
-                over.completeExceptionally(WaitQueues.failure(response.getCancelReason()));
-            else over.complete(Done.getInstance());
+                deletion.completeExceptionally(WaitQueues.failure(response.getCancelReason()));
+            else deletion.complete(Done.getInstance());
         }
     }
 
     @Override
-    public void fail(EtcdError refusal) {
-        over.completeExceptionally(WaitQueues.failure("lost watcher waiting for delete"));
+    public void fail(EtcdError error) {
+        deletion.completeExceptionally(WaitQueues.failure("lost watcher waiting for delete"));
     }
 }

@@ -40,14 +40,14 @@ public final class ElectionService implements Election {
 
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
-    private final WaitQueues lines;
+    private final WaitQueues queues;
     private final WatchService watches;
 
     /**
      * @param watches serves the watches behind Observe
      */
-    public ElectionService(WaitQueues lines, WatchService watches) {
-        this.lines = lines;
+    public ElectionService(WaitQueues queues, WatchService watches) {
+        this.queues = queues;
         this.watches = watches;
     }
 
@@ -55,16 +55,16 @@ public final class ElectionService implements Election {
     @Requires(CHECKED_LATER)
     public CompletionStage<CampaignResponse> campaign(CampaignRequest request) {
         var call = UnaryCall.current();
-        var turn = LockWaiter.await(lines, request.getName(), request.getLease(), request.getValue(), call);
-        return turn.thenApply(won -> {
-            var place = won.place();
+        var waiter = LockWaiter.await(queues, request.getName(), request.getLease(), request.getValue(), call);
+        return waiter.thenApply(acquired -> {
+            var entry = acquired.entry();
             var leader = LeaderKey.newBuilder()
                     .setName(request.getName())
-                    .setKey(place.key())
-                    .setRev(place.createRevision())
-                    .setLease(place.lease());
+                    .setKey(entry.key())
+                    .setRev(entry.createRevision())
+                    .setLease(entry.lease());
             return CampaignResponse.newBuilder()
-                    .setHeader(place.header())
+                    .setHeader(entry.header())
                     .setLeader(leader)
                     .build();
         });
@@ -77,8 +77,8 @@ public final class ElectionService implements Election {
         var call = UnaryCall.current();
         if (!request.hasLeader()) throw WaitQueues.failure(NO_LEADER_KEY);
         var leader = request.getLeader();
-        return lines.lease(leader.getLease(), call.caller())
-                .thenCompose(lease -> lines.txn(
+        return queues.ensureLease(leader.getLease(), call.caller())
+                .thenCompose(lease -> queues.txn(
                         WaitQueues.ifCreatedAt(leader.getRev(), leader.getKey())
                                 .addSuccess(WaitQueues.put(leader.getKey(), request.getValue(), lease)),
                         call.caller()))
@@ -94,7 +94,7 @@ public final class ElectionService implements Election {
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
         var call = UnaryCall.current();
-        return lines.first(request.getName(), call.caller()).thenApply(first -> {
+        return queues.first(request.getName(), call.caller()).thenApply(first -> {
             if (first.getKvsCount() == 0) throw WaitQueues.failure("election: no leader");
             return response(first.getHeader(), first.getKvs(0));
         });
@@ -113,7 +113,7 @@ public final class ElectionService implements Election {
         var leader = request.getLeader();
         var txn =
                 WaitQueues.ifCreatedAt(leader.getRev(), leader.getKey()).addSuccess(WaitQueues.delete(leader.getKey()));
-        return lines.txn(txn, call.caller()).thenApply(response -> ResignResponse.newBuilder()
+        return queues.txn(txn, call.caller()).thenApply(response -> ResignResponse.newBuilder()
                 .setHeader(response.getHeader())
                 .build());
     }
@@ -123,13 +123,13 @@ public final class ElectionService implements Election {
     @Requires(CHECKED_LATER)
     public Source<LeaderResponse, NotUsed> observe(LeaderRequest request) {
         var caller = StreamCall.current().caller();
-        var observer = new Observer(request.getName(), caller, lines.budget().open(caller));
-        observer.hold(0);
+        var observer = new Observer(request.getName(), caller, queues.budget().open(caller));
+        observer.reserve(0);
         return Source.repeat(observer.name())
                 .flatMapConcat(name -> Source.completionStageSource(
-                        lines.first(name, caller).thenApply(first -> reign(observer, first))))
-                .watchTermination((none, ended) -> {
-                    ended.whenComplete((done, failure) -> observer.memory().close());
+                        queues.first(name, caller).thenApply(first -> followLeader(observer, first))))
+                .watchTermination((none, terminated) -> {
+                    terminated.whenComplete((done, failure) -> observer.memory().close());
                     return none;
                 });
     }
@@ -140,26 +140,26 @@ public final class ElectionService implements Election {
          * Reserves memory for the stream, the nested stream that follows a leader, the name, and that leader's
          * key-value.
          */
-        void hold(long leaderBytes) {
+        void reserve(long leaderBytes) {
             if (!memory.growTo(2 * OpenCallBudget.STREAM_BYTES + 3L * name.size() + leaderBytes))
                 throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
     }
 
     /** The proclamations of one leader, until its key is deleted. */
-    private Source<LeaderResponse, NotUsed> reign(Observer observer, RangeResponse first) {
+    private Source<LeaderResponse, NotUsed> followLeader(Observer observer, RangeResponse first) {
         long from = first.getHeader().getRevision() + 1;
-        if (first.getKvsCount() > 0) return reign(observer, response(first.getHeader(), first.getKvs(0)), from);
-        var puts = watch(WaitQueues.all(observer.name()), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
+        if (first.getKvsCount() > 0) return followLeader(observer, response(first.getHeader(), first.getKvs(0)), from);
+        var puts = watch(WaitQueues.keyRange(observer.name()), from).addFilters(WatchCreateRequest.FilterType.NODELETE);
         return events(puts, observer.caller()).take(1).flatMapConcat(event -> {
             var kv = event.second().getKv();
             var header = event.first().toBuilder().setRevision(kv.getModRevision());
-            return reign(observer, response(header.build(), kv), kv.getModRevision() + 1);
+            return followLeader(observer, response(header.build(), kv), kv.getModRevision() + 1);
         });
     }
 
-    private Source<LeaderResponse, NotUsed> reign(Observer observer, LeaderResponse first, long from) {
-        observer.hold(first.getSerializedSize());
+    private Source<LeaderResponse, NotUsed> followLeader(Observer observer, LeaderResponse first, long from) {
+        observer.reserve(first.getSerializedSize());
         var key = KeyRange.of(first.getKv().getKey(), ByteString.EMPTY);
         return Source.single(first)
                 .concatLazy(events(watch(key, from), observer.caller())

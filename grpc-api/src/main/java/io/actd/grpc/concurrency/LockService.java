@@ -13,22 +13,22 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code v3lockpb.Lock} (spec locks.md). */
 public final class LockService implements Lock {
-    private final WaitQueues lines;
+    private final WaitQueues queues;
 
     /**
-     * @param lines shared with the Election service
+     * @param queues shared with the Election service
      */
-    public LockService(WaitQueues lines) {
-        this.lines = lines;
+    public LockService(WaitQueues queues) {
+        this.queues = queues;
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<LockResponse> lock(LockRequest request) {
-        return LockWaiter.await(lines, request.getName(), request.getLease(), null, UnaryCall.current())
-                .thenApply(won -> LockResponse.newBuilder()
-                        .setHeader(won.now())
-                        .setKey(won.place().key())
+        return LockWaiter.await(queues, request.getName(), request.getLease(), null, UnaryCall.current())
+                .thenApply(acquired -> LockResponse.newBuilder()
+                        .setHeader(acquired.header())
+                        .setKey(acquired.entry().key())
                         .build());
     }
 
@@ -36,7 +36,7 @@ public final class LockService implements Lock {
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
-        return lines.delete(request.getKey(), UnaryCall.current().caller())
+        return queues.delete(request.getKey(), UnaryCall.current().caller())
                 .thenApply(deleted -> UnlockResponse.newBuilder()
                         .setHeader(deleted.getHeader())
                         .build());

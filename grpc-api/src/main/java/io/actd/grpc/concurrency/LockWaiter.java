@@ -35,7 +35,7 @@ final class LockWaiter {
      * @param header the header of the transaction that found or created the key
      * @param value the previous value; null if the key is new
      */
-    record Place(
+    record QueueEntry(
             ByteString key,
             long createRevision,
             long lease,
@@ -45,33 +45,33 @@ final class LockWaiter {
     /**
      * The caller's key is the oldest in the queue.
      *
-     * @param now the header of the read that confirmed it, or of the transaction if there was no older key to wait for
+     * @param header the header of the read that confirmed it, or of the transaction if there was no older key to wait for
      */
-    record Won(Place place, ResponseHeader now) {}
+    record Acquired(QueueEntry entry, ResponseHeader header) {}
 
-    private static final int SHORT_LINE = 64;
+    private static final int SHORT_QUEUE_KEYS = 64;
 
     /** Heap that a waiter and its watches use, apart from keys and values. */
     private static final long WAITER_BYTES = 6 << 10;
 
     private static final String SESSION_EXPIRED = "mutex: session is expired";
 
-    private final WaitQueues lines;
+    private final WaitQueues queues;
     private final ByteString name;
     private final long valueBytes;
     private final UnaryCall call;
     private final OpenCallBudget.Reservation memory;
     private volatile String user = "";
     // Guarded by this.
-    private @Nullable DeletionWatch older;
-    private boolean over;
+    private @Nullable DeletionWatch predecessorWatch;
+    private boolean abandoned;
 
-    private LockWaiter(WaitQueues lines, ByteString name, long valueBytes, UnaryCall call) {
-        this.lines = lines;
+    private LockWaiter(WaitQueues queues, ByteString name, long valueBytes, UnaryCall call) {
+        this.queues = queues;
         this.name = name;
         this.valueBytes = valueBytes;
         this.call = call;
-        this.memory = lines.budget().open(call.caller());
+        this.memory = queues.budget().open(call.caller());
     }
 
     /**
@@ -81,40 +81,41 @@ final class LockWaiter {
      * @param value the value for the caller's key, even if the key already exists; if null, an existing key keeps its
      *     value and a new key is empty
      */
-    static CompletionStage<Won> await(
-            WaitQueues lines, ByteString name, long lease, @Nullable ByteString value, UnaryCall call) {
-        var turn = new LockWaiter(lines, name, value == null ? 0 : value.size(), call);
-        return turn.come(lease, value, call.caller()).whenComplete((won, failure) -> turn.memory.close());
+    static CompletionStage<Acquired> await(
+            WaitQueues queues, ByteString name, long lease, @Nullable ByteString value, UnaryCall call) {
+        var waiter = new LockWaiter(queues, name, value == null ? 0 : value.size(), call);
+        return waiter.join(lease, value, call.caller()).whenComplete((acquired, failure) -> waiter.memory.close());
     }
 
-    private CompletionStage<Won> come(long lease, @Nullable ByteString value, Caller caller) {
-        return lines.user(caller)
-                .thenCompose(known -> {
-                    user = known;
-                    return lines.lease(lease, caller);
+    private CompletionStage<Acquired> join(long lease, @Nullable ByteString value, Caller caller) {
+        return queues.user(caller)
+                .thenCompose(userName -> {
+                    user = userName;
+                    return queues.ensureLease(lease, caller);
                 })
-                .thenCompose(granted -> enter(granted, value == null ? ByteString.EMPTY : value, caller))
-                .thenCompose(mine -> value == null || mine.value() == null || value.equals(mine.value())
-                        ? CompletableFuture.completedStage(mine)
-                        : proclaim(mine, value, caller))
-                .thenCompose(this::waitInLine);
+                .thenCompose(granted -> enqueue(granted, value == null ? ByteString.EMPTY : value, caller))
+                .thenCompose(entry -> value == null || entry.value() == null || value.equals(entry.value())
+                        ? CompletableFuture.completedStage(entry)
+                        : proclaim(entry, value, caller))
+                .thenCompose(this::waitInQueue);
     }
 
     /** Runs on the applier's thread, which must not scan a long queue. */
-    private CompletionStage<Won> waitInLine(Place mine) {
-        var store = lines.member().state().store();
-        long shortLine = (long) SHORT_LINE * MvccStore.MIN_KEY_COST_BYTES;
-        if (store.readCost(WaitQueues.all(name), ReadRevision.of(store.revision()), 0, shortLine)
+    private CompletionStage<Acquired> waitInQueue(QueueEntry entry) {
+        var store = queues.member().state().store();
+        long shortQueueBytes = (long) SHORT_QUEUE_KEYS * MvccStore.MIN_KEY_COST_BYTES;
+        if (store.readCost(WaitQueues.keyRange(name), ReadRevision.of(store.revision()), 0, shortQueueBytes)
                         .bytes()
-                <= shortLine) return waitForOlder(mine, false);
-        return CompletableFuture.completedStage(mine)
+                <= shortQueueBytes) return waitForPredecessor(entry, false);
+        return CompletableFuture.completedStage(entry)
                 .thenComposeAsync(
-                        same -> waitForOlder(mine, false), lines.member().blockingExecutor());
+                        same -> waitForPredecessor(entry, false),
+                        queues.member().blockingExecutor());
     }
 
-    private CompletionStage<Place> enter(long lease, ByteString value, Caller caller) {
+    private CompletionStage<QueueEntry> enqueue(long lease, ByteString value, Caller caller) {
         var key = WaitQueues.key(name, lease);
-        var all = WaitQueues.all(name);
+        var all = WaitQueues.keyRange(name);
         // The second range is only a permission check: a waiter must be allowed to read all keys of the queue.
         var txn = WaitQueues.ifCreatedAt(0, key)
                 .addSuccess(WaitQueues.put(key, value, lease))
@@ -123,78 +124,82 @@ final class LockWaiter {
                         .setKey(all.key())
                         .setRangeEnd(all.end())
                         .setCountOnly(true)));
-        return lines.txn(txn, caller).thenApply(response -> placeOf(key, lease, response));
+        return queues.txn(txn, caller).thenApply(response -> toEntry(key, lease, response));
     }
 
     private static RequestOp range(RangeRequest.Builder range) {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
-    private static Place placeOf(ByteString key, long lease, TxnResponse response) {
+    private static QueueEntry toEntry(ByteString key, long lease, TxnResponse response) {
         var header = response.getHeader();
-        if (response.getSucceeded()) return new Place(key, header.getRevision(), lease, header, null);
-        var pair = response.getResponses(0).getResponseRange().getKvs(0);
-        return new Place(key, pair.getCreateRevision(), lease, header, pair.getValue());
+        if (response.getSucceeded()) return new QueueEntry(key, header.getRevision(), lease, header, null);
+        var keyValue = response.getResponses(0).getResponseRange().getKvs(0);
+        return new QueueEntry(key, keyValue.getCreateRevision(), lease, header, keyValue.getValue());
     }
 
-    private CompletionStage<Place> proclaim(Place mine, ByteString value, Caller caller) {
-        var txn = WaitQueues.ifCreatedAt(mine.createRevision(), mine.key())
-                .addSuccess(WaitQueues.put(mine.key(), value, mine.lease()));
-        return lines.txn(txn, caller).thenApply(response -> {
+    private CompletionStage<QueueEntry> proclaim(QueueEntry entry, ByteString value, Caller caller) {
+        var txn = WaitQueues.ifCreatedAt(entry.createRevision(), entry.key())
+                .addSuccess(WaitQueues.put(entry.key(), value, entry.lease()));
+        return queues.txn(txn, caller).thenApply(response -> {
             if (!response.getSucceeded()) throw WaitQueues.failure(ElectionService.NOT_LEADER);
-            return mine;
+            return entry;
         });
     }
 
-    private CompletionStage<Won> waitForOlder(Place mine, boolean waited) {
-        var before = lines.member().state().store().lastCreatedKey(WaitQueues.all(name), mine.createRevision());
-        if (!exists(mine.key(), mine.createRevision())) throw WaitQueues.failure(SESSION_EXPIRED);
-        if (before != null) {
-            return deletion(mine, before)
-                    .over()
+    private CompletionStage<Acquired> waitForPredecessor(QueueEntry entry, boolean waited) {
+        var predecessor =
+                queues.member().state().store().lastCreatedKey(WaitQueues.keyRange(name), entry.createRevision());
+        if (!exists(entry.key(), entry.createRevision())) throw WaitQueues.failure(SESSION_EXPIRED);
+        if (predecessor != null) {
+            return watchPredecessor(entry, predecessor)
+                    .deletion()
                     .thenComposeAsync(
-                            deleted -> waitForOlder(mine, true), lines.member().blockingExecutor());
+                            deleted -> waitForPredecessor(entry, true),
+                            queues.member().blockingExecutor());
         }
         return waited
-                ? lines.get(mine.key(), user).thenApply(now -> {
+                ? queues.get(entry.key(), user).thenApply(now -> {
                     // A key that was created at another revision is a new entry, at the tail of the queue.
-                    boolean lost = now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != mine.createRevision();
+                    boolean lost =
+                            now.getKvsCount() == 0 || now.getKvs(0).getCreateRevision() != entry.createRevision();
                     if (lost) throw WaitQueues.failure(SESSION_EXPIRED);
-                    return new Won(mine, now.getHeader());
+                    return new Acquired(entry, now.getHeader());
                 })
-                : CompletableFuture.completedStage(new Won(mine, mine.header()));
+                : CompletableFuture.completedStage(new Acquired(entry, entry.header()));
     }
 
     /** Whether the key exists and was created at that revision or earlier. */
     private boolean exists(ByteString key, long createdBy) {
-        return lines.member().state().store().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1) != null;
+        return queues.member().state().store().lastCreatedKey(KeyRange.of(key, ByteString.EMPTY), createdBy + 1)
+                != null;
     }
 
-    private synchronized DeletionWatch deletion(Place mine, ByteString before) {
-        long revision = mine.createRevision();
-        boolean firstWait = older == null;
-        var previous = mine.value();
+    private synchronized DeletionWatch watchPredecessor(QueueEntry entry, ByteString predecessor) {
+        long revision = entry.createRevision();
+        boolean firstWait = predecessorWatch == null;
+        var previous = entry.value();
         // The name is held in the request and in the key, and each watch may copy its key.
-        long keyBytes = 3L * name.size() + 2L * before.size();
+        long keyBytes = 3L * name.size() + 2L * predecessor.size();
         if (!memory.growTo(WAITER_BYTES + keyBytes + valueBytes + (previous == null ? 0 : previous.size()))) {
             // A key that existed before may belong to another call that still waits.
-            if (firstWait && previous == null) lines.giveUp(mine.key(), revision, user);
+            if (firstWait && previous == null) queues.deleteAbandonedKey(entry.key(), revision, user);
             throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         }
         // Not earlier, because up to here the request has been charged as an ordinary call.
-        if (firstWait) call.mayWait(() -> leave(mine));
-        if (over) throw WaitQueues.failure("context canceled");
-        older = new DeletionWatch(
-                lines.watches().watchHub(),
-                List.of(before, mine.key()),
-                () -> exists(before, revision - 1) && exists(mine.key(), revision));
-        return older;
+        if (firstWait) call.markBlocking(() -> abandon(entry));
+        if (abandoned) throw WaitQueues.failure("context canceled");
+        predecessorWatch = new DeletionWatch(
+                queues.watches().watchHub(),
+                List.of(predecessor, entry.key()),
+                () -> exists(predecessor, revision - 1) && exists(entry.key(), revision));
+        return predecessorWatch;
     }
 
-    private synchronized void leave(Place mine) {
-        over = true;
+    private synchronized void abandon(QueueEntry entry) {
+        abandoned = true;
         memory.close();
-        if (older != null) older.close();
-        lines.giveUp(mine.key(), mine.createRevision(), user);
+        if (predecessorWatch != null) predecessorWatch.close();
+        queues.deleteAbandonedKey(entry.key(), entry.createRevision(), user);
     }
 }

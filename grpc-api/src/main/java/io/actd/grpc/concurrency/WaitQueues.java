@@ -43,10 +43,10 @@ import java.util.function.Supplier;
  * thread and must not block.
  */
 public final class WaitQueues {
-    private static final int MOST_OPS = 128;
+    private static final int MAX_TXN_OPS = 128;
 
     /** TTL of a lease that the server grants on the caller's behalf (spec LK-2). */
-    private static final long LEASE_SECONDS = 60;
+    private static final long LEASE_TTL_SECONDS = 60;
 
     private final ReadApi member;
     private final ProposalApi proposals;
@@ -94,17 +94,17 @@ public final class WaitQueues {
     }
 
     /** The range of all keys under a name, including those that were not written by a lock (spec LK-10). */
-    static KeyRange all(ByteString name) {
+    static KeyRange keyRange(ByteString name) {
         return KeyRange.of(name.concat(ByteString.copyFromUtf8("/")), name.concat(ByteString.copyFromUtf8("0")));
     }
 
     /** Spec LK-1. */
-    static ByteString key(ByteString name, long lease) {
-        return all(name).key().concat(ByteString.copyFromUtf8(Long.toString(lease, 16)));
+    static ByteString key(ByteString name, long ensureLease) {
+        return keyRange(name).key().concat(ByteString.copyFromUtf8(Long.toString(ensureLease, 16)));
     }
 
-    private static RpcException failure(EtcdError refusal) {
-        return refusal == EtcdError.DEADLINE_EXCEEDED ? new RpcException(refusal) : failure(refusal.text());
+    private static RpcException failure(EtcdError error) {
+        return error == EtcdError.DEADLINE_EXCEEDED ? new RpcException(error) : failure(error.text());
     }
 
     static RpcException failure(String text) {
@@ -112,29 +112,29 @@ public final class WaitQueues {
     }
 
     /** The given lease, or a new lease if it is 0. */
-    CompletionStage<Long> lease(long lease, Caller caller) {
-        if (lease != 0) return CompletableFuture.completedStage(lease);
-        var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+    CompletionStage<Long> ensureLease(long ensureLease, Caller caller) {
+        if (ensureLease != 0) return CompletableFuture.completedStage(ensureLease);
+        var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build();
         return propose(proposer.leaseGrant(grant), caller, LeaseGrantResponse.class)
                 .thenApply(LeaseGrantResponse::getID);
     }
 
     CompletionStage<TxnResponse> txn(TxnRequest.Builder txn, Caller caller) {
         var command = proposer.command().setTxn(txn).build();
-        var refusal = RequestChecks.check(command.getTxn(), MOST_OPS);
-        return refusal == null
+        var error = RequestChecks.check(command.getTxn(), MAX_TXN_OPS);
+        return error == null
                 ? propose(command, caller, TxnResponse.class)
-                : CompletableFuture.failedStage(failure(refusal));
+                : CompletableFuture.failedStage(failure(error));
     }
 
     CompletionStage<DeleteRangeResponse> delete(ByteString key, Caller caller) {
         var command = proposer.command()
                 .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key))
                 .build();
-        var refusal = RequestChecks.check(command.getDeleteRange());
-        return refusal == null
+        var error = RequestChecks.check(command.getDeleteRange());
+        return error == null
                 ? propose(command, caller, DeleteRangeResponse.class)
-                : CompletableFuture.failedStage(failure(refusal));
+                : CompletableFuture.failedStage(failure(error));
     }
 
     /**
@@ -149,8 +149,8 @@ public final class WaitQueues {
                         .setCreateRevision(revision));
     }
 
-    static RequestOp put(ByteString key, ByteString value, long lease) {
-        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease);
+    static RequestOp put(ByteString key, ByteString value, long ensureLease) {
+        var put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(ensureLease);
         return RequestOp.newBuilder().setRequestPut(put).build();
     }
 
@@ -162,17 +162,18 @@ public final class WaitQueues {
 
     private <R extends Message> CompletableFuture<R> propose(
             InternalRaftRequest command, Caller caller, Class<R> response) {
-        var answer = new CompletableFuture<R>();
-        ResponseCallback reply = outcome -> settle(answer, () -> response.cast(ok(outcome)));
-        if (!proposer.refusedForSpace(command, reply)) proposer.propose(command, caller, reply);
-        return answer;
+        var result = new CompletableFuture<R>();
+        ResponseCallback callback = outcome -> completeWith(result, () -> response.cast(ok(outcome)));
+        if (!proposer.rejectIfNoSpace(command, callback)) proposer.propose(command, caller, callback);
+        return result;
     }
 
     /** Resolves the user of the call. Call it early, because the token may expire while the caller waits. */
     CompletionStage<String> user(Caller caller) {
         var user = new CompletableFuture<String>();
-        ResponseCallback refused = outcome -> settle(user, () -> ok(outcome).toString());
-        access.identify(caller, refused, who -> user.complete(who.user()));
+        ResponseCallback onError =
+                outcome -> completeWith(user, () -> ok(outcome).toString());
+        access.identify(caller, onError, authInfo -> user.complete(authInfo.user()));
         return user;
     }
 
@@ -180,17 +181,17 @@ public final class WaitQueues {
      * Deletes the key of a caller that stopped waiting, if the user still has permission; otherwise the key expires
      * with its lease.
      */
-    void giveUp(ByteString key, long createRevision, String user) {
+    void deleteAbandonedKey(ByteString key, long createRevision, String user) {
         var header = RequestHeader.newBuilder()
                 .setID(proposals.nextRequestId())
                 .setUsername(user)
-                .setAuthRevision(now(user).authRevision());
+                .setAuthRevision(currentAuthInfo(user).authRevision());
         var txn = ifCreatedAt(createRevision, key).addSuccess(delete(key));
         var command = InternalRaftRequest.newBuilder().setHeader(header).setTxn(txn);
         proposals.propose(Command.of(command.build()), outcome -> {});
     }
 
-    private AuthInfo now(String user) {
+    private AuthInfo currentAuthInfo(String user) {
         return user.isEmpty()
                 ? AuthInfo.ANONYMOUS
                 : new AuthInfo(user, member.state().auth().revision());
@@ -199,9 +200,9 @@ public final class WaitQueues {
     /** Reads the key linearizably. The response is empty if the key does not exist. */
     CompletionStage<RangeResponse> get(ByteString key, String user) {
         var range = RangeRequest.newBuilder().setKey(key).build();
-        return fresh(() -> {
-            var refusal = member.state().checks(now(user)).check(range);
-            if (refusal != null) throw failure(refusal);
+        return readLinearizably(() -> {
+            var error = member.state().checks(currentAuthInfo(user)).check(range);
+            if (error != null) throw failure(error);
             if (member.state().isCorrupt()) throw new RpcException(EtcdError.STORE_CORRUPT);
             return read(key);
         });
@@ -209,20 +210,20 @@ public final class WaitQueues {
 
     /** Reads the oldest key-value under the name (spec EL-5). The response is empty if there is none. */
     CompletionStage<RangeResponse> first(ByteString name, Caller caller) {
-        var all = all(name);
+        var keyRange = keyRange(name);
         var range = RangeRequest.newBuilder()
-                .setKey(all.key())
-                .setRangeEnd(all.end())
+                .setKey(keyRange.key())
+                .setRangeEnd(keyRange.end())
                 .build();
-        return fresh(() -> (RangeResponse)
-                ok(access.read(caller, checks -> checks.check(range), () -> Outcome.success(first(all)))));
+        return readLinearizably(() -> (RangeResponse)
+                ok(access.read(caller, checks -> checks.check(range), () -> Outcome.success(first(keyRange)))));
     }
 
-    private RangeResponse first(KeyRange all) {
+    private RangeResponse first(KeyRange keyRange) {
         while (true) {
             var store = member.state().store();
             long revision = store.revision();
-            var key = store.firstCreatedKey(all);
+            var key = store.firstCreatedKey(keyRange);
             if (key == null) {
                 return RangeResponse.newBuilder()
                         .setHeader(member.header(revision))
@@ -241,31 +242,31 @@ public final class WaitQueues {
     private static Message ok(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Success ok -> ok.response();
-            case Outcome.Failure refused -> throw failure(refused.error());
+            case Outcome.Failure onError -> throw failure(onError.error());
         };
     }
 
-    private <R> CompletionStage<R> fresh(Supplier<R> read) {
-        var answer = new CompletableFuture<R>();
+    private <R> CompletionStage<R> readLinearizably(Supplier<R> read) {
+        var result = new CompletableFuture<R>();
         member.linearizableRead(new ReadTask() {
             @Override
             public void run() {
-                member.blockingExecutor().execute(() -> settle(answer, read));
+                member.blockingExecutor().execute(() -> completeWith(result, read));
             }
 
             @Override
-            public void reject(EtcdError refusal) {
-                answer.completeExceptionally(failure(refusal));
+            public void reject(EtcdError error) {
+                result.completeExceptionally(failure(error));
             }
         });
-        return answer;
+        return result;
     }
 
-    private static <R> void settle(CompletableFuture<R> answer, Supplier<R> value) {
+    private static <R> void completeWith(CompletableFuture<R> result, Supplier<R> value) {
         try {
-            answer.complete(value.get());
+            result.complete(value.get());
         } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         }
     }
 }

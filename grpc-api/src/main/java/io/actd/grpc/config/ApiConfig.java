@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostWhitelist host names plain HTTP answers to; empty or {@code *}: all (spec OP-78)
  * @param learnerReads a learner serves linearizable ranges too, which etcd's do not (spec M-14)
  * @param gateway serve the API as JSON, too (spec wire.md §8)
- * @param login how clients authenticate
+ * @param auth how clients authenticate
  * @param audit which calls the audit log records; null: none
  */
 public record ApiConfig(
@@ -39,7 +39,7 @@ public record ApiConfig(
         Set<String> hostWhitelist,
         boolean learnerReads,
         boolean gateway,
-        AuthConfig login,
+        AuthConfig auth,
         @Nullable AuditConfig audit) {
     /** Most calls open at once on one connection. */
     public static final int MAX_STREAMS = 16_384;

@@ -38,7 +38,7 @@ public final class Gateway {
     private static final GrpcStatus WRONG_METHOD = GrpcStatus.unimplemented("Method Not Allowed");
 
     private final Map<String, RpcMethod> routes = new HashMap<>();
-    private final CallPipeline chain;
+    private final CallPipeline pipeline;
     private final Materializer materializer;
     private final MemoryBudgets memory;
     private final RequestBodyReader bodies;
@@ -47,25 +47,25 @@ public final class Gateway {
     /**
      * @param maxBytes the largest accepted message, measured in its protobuf encoding
      * @param memory the budgets for requests and responses
-     * @param patience how long a request may take to arrive completely
+     * @param requestTimeout how long a request may take to arrive completely
      */
     public Gateway(
             MethodTable methods,
-            CallPipeline chain,
+            CallPipeline pipeline,
             int maxBytes,
             ActorSystem<?> system,
             MemoryBudgets memory,
-            Duration patience) {
+            Duration requestTimeout) {
         Routes.BY_PATH.forEach((path, name) -> {
             var names = name.split("/");
             var service = Objects.requireNonNull(methods.service(names[0]), name);
             routes.put(path, Objects.requireNonNull(service.get(names[1]), name));
         });
-        this.chain = chain;
+        this.pipeline = pipeline;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.memory = memory;
-        this.bodies = new RequestBodyReader(maxBytes, memory, patience, materializer);
-        this.streams = new JsonStreams(chain, bodies);
+        this.bodies = new RequestBodyReader(maxBytes, memory, requestTimeout, materializer);
+        this.streams = new JsonStreams(pipeline, bodies);
     }
 
     /** The OpenAPI document of the methods served here. */
@@ -88,8 +88,8 @@ public final class Gateway {
             if (method == null) throw new RpcException(NOT_FOUND);
             var socket = request.getAttribute(AttributeKeys.webSocketUpgrade);
             if (socket.isPresent()) {
-                var response =
-                        WebSocket.open(socket.get(), request, (frames, caller) -> answers(method, frames, caller));
+                var response = WebSocket.open(
+                        socket.get(), request, (frames, caller) -> serveWebSocket(method, frames, caller));
                 return CompletableFuture.completedFuture(response);
             }
             if (!isPost(request)) throw new RpcException(WRONG_METHOD);
@@ -110,51 +110,51 @@ public final class Gateway {
      */
     private static boolean isPost(HttpRequest request) {
         if (!request.method().equals(HttpMethods.POST)) return false;
-        var meant = request.getHeader("x-http-method-override");
-        return meant.isEmpty()
+        var override = request.getHeader("x-http-method-override");
+        return override.isEmpty()
                 || !request.entity().getContentType().toString().equals("application/x-www-form-urlencoded")
-                || meant.get().value().toUpperCase(Locale.ROOT).equals("POST");
+                || override.get().value().toUpperCase(Locale.ROOT).equals("POST");
     }
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
             RpcMethod.Unary<Q> method, HttpRequest request, JsonHeaders headers) {
-        var answer = new JsonResponseWriter(
+        var writer = new JsonResponseWriter(
                 headers.trailers(),
                 headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory),
-                (response, to) -> sendLong(request, response, to));
-        bodies.whole(request, headers.caller()).whenComplete((body, failure) -> {
-            if (failure == null) serve(method, body, headers.caller(), answer);
-            else answer.failed(RpcException.of(failure).status());
+                (response, to) -> sendStreamed(request, response, to));
+        bodies.readFully(request, headers.caller()).whenComplete((body, failure) -> {
+            if (failure == null) serve(method, body, headers.caller(), writer);
+            else writer.fail(RpcException.of(failure).status());
         });
-        return answer;
+        return writer;
     }
 
     private <Q extends Message> void serve(
-            RpcMethod.Unary<Q> method, ByteString body, Caller caller, JsonResponseWriter answer) {
+            RpcMethod.Unary<Q> method, ByteString body, Caller caller, JsonResponseWriter writer) {
         try {
-            var call = chain.serve(method, bodies.message(body, method.requests()), caller, answer);
-            if (caller.deadlineNanos() == 0 || answer.isDone()) return;
+            var call = pipeline.serve(method, bodies.message(body, method.parser()), caller, writer);
+            if (caller.deadlineNanos() == 0 || writer.isDone()) return;
             var timer = materializer.scheduleOnce(
-                    DurationConverters.toScala(caller.patience()), () -> call.abort(EtcdError.DEADLINE_EXCEEDED));
-            answer.whenComplete((response, none) -> timer.cancel());
+                    DurationConverters.toScala(caller.remainingTime()), () -> call.abort(EtcdError.DEADLINE_EXCEEDED));
+            writer.whenComplete((response, none) -> timer.cancel());
         } catch (RuntimeException | StackOverflowError e) {
-            answer.failed(RpcException.of(e).status());
+            writer.fail(RpcException.of(e).status());
         }
     }
 
-    private void sendLong(HttpRequest request, ResponseSource response, JsonResponseWriter answer) {
+    private void sendStreamed(HttpRequest request, ResponseSource response, JsonResponseWriter writer) {
         var json = response.source(JsonTranscoder::inParts);
-        streams.begin(json, request).whenComplete((begun, failure) -> {
-            if (failure != null) answer.failed(RpcException.of(failure).status());
-            else answer.complete(JsonResponses.ok(Source.from(begun.first()).concat(begun.second())));
+        streams.begin(json, request).whenComplete((started, failure) -> {
+            if (failure != null) writer.fail(RpcException.of(failure).status());
+            else writer.complete(JsonResponses.ok(Source.from(started.first()).concat(started.second())));
         });
     }
 
     /** A WebSocket serves only streams: the response to a unary call would come after its client has gone. */
-    private Source<TextMessage, ?> answers(RpcMethod method, Source<ByteString, ?> frames, Caller caller) {
+    private Source<TextMessage, ?> serveWebSocket(RpcMethod method, Source<ByteString, ?> frames, Caller caller) {
         return switch (method) {
             case RpcMethod.Unary<?> unary -> Source.never();
-            case RpcMethod.Streaming<?> streaming -> streams.answers(streaming, frames, caller);
+            case RpcMethod.Streaming<?> streaming -> streams.serveWebSocket(streaming, frames, caller);
         };
     }
 }

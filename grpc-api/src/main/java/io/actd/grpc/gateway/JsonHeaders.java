@@ -66,7 +66,7 @@ record JsonHeaders(Caller caller, boolean trailers) {
         try {
             if (unit == null) throw new NumberFormatException();
             long amount = Long.parseLong(text, 0, digits, 10);
-            if (amount != 0) metadata.endAfter(Math.max(0, unit.toNanos(amount)));
+            if (amount != 0) metadata.setDeadlineAfter(Math.max(0, unit.toNanos(amount)));
         } catch (NumberFormatException e) {
             throw invalid("invalid grpc-timeout: " + text);
         }
@@ -78,10 +78,10 @@ record JsonHeaders(Caller caller, boolean trailers) {
         } catch (IllegalArgumentException e) {
             int at = 0;
             while (at < value.length() && isBase64(value.charAt(at))) at++;
-            var shown = Arrays.stream(name.split("-"))
+            var displayed = Arrays.stream(name.split("-"))
                     .map(word -> word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1))
                     .collect(Collectors.joining("-"));
-            throw invalid("invalid binary header " + shown + ": illegal base64 data at input byte " + at);
+            throw invalid("invalid binary header " + displayed + ": illegal base64 data at input byte " + at);
         }
     }
 

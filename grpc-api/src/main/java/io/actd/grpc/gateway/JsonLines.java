@@ -27,7 +27,7 @@ enum JsonLines implements StreamEncoding {
     @Override
     public byte[] events(List<Event> events) {
         int bytes = events.stream().mapToInt(Event::getSerializedSize).sum();
-        return JsonWriter.written(bytes, out -> {
+        return JsonWriter.toBytes(bytes, out -> {
             for (int i = 0; i < events.size(); i++) {
                 if (i > 0) out.writeRaw(',');
                 JsonWriter.write(events.get(i), out);

@@ -10,13 +10,13 @@ final class JsonNumbers {
     private static final BigInteger MAX_UNSIGNED = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
     /** Longer numbers fit no field, and are slow to parse. */
-    private static final int MOST_CHARS = 400;
+    private static final int MAX_CHARS = 400;
 
     private JsonNumbers() {}
 
     /** Throws {@link NumberFormatException} if the text is not a JSON number, not an integer, or out of range. */
     static long parse(String text, boolean signed) {
-        if (text.length() > MOST_CHARS || !NUMBER.matcher(text).matches()) throw new NumberFormatException(text);
+        if (text.length() > MAX_CHARS || !NUMBER.matcher(text).matches()) throw new NumberFormatException(text);
         var exact = new BigDecimal(text).stripTrailingZeros();
         // Checked before the number is expanded, because 1e999999999 is a short text.
         if (exact.scale() > 0 || exact.precision() - (long) exact.scale() > 20) throw new NumberFormatException(text);

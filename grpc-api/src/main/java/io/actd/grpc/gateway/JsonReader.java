@@ -94,9 +94,9 @@ final class JsonReader {
             if ((seen & bit) != 0) throw invalid("proto: duplicate field \"" + in.currentName() + "\"");
             seen |= bit;
             if (value == JsonToken.VALUE_NULL) continue;
-            var union = field.getContainingOneof();
-            if (union != null && message.hasOneof(union)) {
-                throw invalid("proto: error parsing \"" + in.currentName() + "\", oneof " + union.getFullName()
+            var oneof = field.getContainingOneof();
+            if (oneof != null && message.hasOneof(oneof)) {
+                throw invalid("proto: error parsing \"" + in.currentName() + "\", oneof " + oneof.getFullName()
                         + " is already set");
             }
             if (field.isRepeated()) list(message, field);
@@ -110,7 +110,7 @@ final class JsonReader {
         for (var token = in.currentToken(); ; token = next()) {
             if (token.isStructStart()) depth++;
             else if (token.isStructEnd()) depth--;
-            else if (token == JsonToken.VALUE_STRING && !isSound(in.getText()))
+            else if (token == JsonToken.VALUE_STRING && !isValidUnicode(in.getText()))
                 throw invalid("proto: invalid escape code in string");
             if (depth == 0) return;
         }
@@ -123,7 +123,7 @@ final class JsonReader {
     }
 
     private void list(Message.Builder message, FieldDescriptor field) throws IOException {
-        if (in.currentToken() != JsonToken.START_ARRAY) throw wrong(field);
+        if (in.currentToken() != JsonToken.START_ARRAY) throw invalidValue(field);
         while (next() != JsonToken.END_ARRAY) {
             var value = value(message, field);
             if (value != null) message.addRepeatedField(field, value);
@@ -140,47 +140,47 @@ final class JsonReader {
         var token = in.currentToken();
         return switch (field.getJavaType()) {
             case MESSAGE -> {
-                if (token != JsonToken.START_OBJECT) throw wrong(field);
+                if (token != JsonToken.START_OBJECT) throw invalidValue(field);
                 nested.add();
                 var inner = message.newBuilderForField(field);
                 fields(inner);
                 yield inner.build();
             }
             case BYTE_STRING -> bytes(field, string(field));
-            case STRING -> sound(field, string(field));
+            case STRING -> requireValidUnicode(field, string(field));
             case LONG -> number(field);
-            case INT -> smallNumber(field);
+            case INT -> int32(field);
             case BOOLEAN -> {
-                if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) throw wrong(field);
+                if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) throw invalidValue(field);
                 yield token == JsonToken.VALUE_TRUE;
             }
             case ENUM ->
                 token == JsonToken.VALUE_STRING
-                        ? field.getEnumType().findValueByName(sound(field, in.getText()))
-                        : field.getEnumType().findValueByNumberCreatingIfUnknown(smallNumber(field));
+                        ? field.getEnumType().findValueByName(requireValidUnicode(field, in.getText()))
+                        : field.getEnumType().findValueByNumberCreatingIfUnknown(int32(field));
             case FLOAT, DOUBLE ->
                 throw new IllegalStateException(field.getFullName() + " has an unsupported field type");
         };
     }
 
     private String string(FieldDescriptor field) throws IOException {
-        if (in.currentToken() != JsonToken.VALUE_STRING) throw wrong(field);
+        if (in.currentToken() != JsonToken.VALUE_STRING) throw invalidValue(field);
         return in.getText();
     }
 
     private long number(FieldDescriptor field) throws IOException {
         var token = in.currentToken();
-        if (!token.isNumeric() && token != JsonToken.VALUE_STRING) throw wrong(field);
+        if (!token.isNumeric() && token != JsonToken.VALUE_STRING) throw invalidValue(field);
         try {
             return JsonNumbers.parse(in.getText(), field.getType() != FieldDescriptor.Type.UINT64);
         } catch (NumberFormatException e) {
-            throw wrong(field);
+            throw invalidValue(field);
         }
     }
 
-    private int smallNumber(FieldDescriptor field) throws IOException {
+    private int int32(FieldDescriptor field) throws IOException {
         long number = number(field);
-        if (number != (int) number) throw wrong(field);
+        if (number != (int) number) throw invalidValue(field);
         return (int) number;
     }
 
@@ -193,31 +193,31 @@ final class JsonReader {
                 ? written
                 : written.replace("\n", "").replace("\r", "");
         boolean padded = written.length() % 4 == 0;
-        if (padded ? text.length() % 4 != 0 : text.indexOf('=') >= 0) throw wrong(field);
-        boolean forUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
+        if (padded ? text.length() % 4 != 0 : text.indexOf('=') >= 0) throw invalidValue(field);
+        boolean urlSafe = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
         try {
-            var decoder = forUrls ? Base64.getUrlDecoder() : Base64.getDecoder();
+            var decoder = urlSafe ? Base64.getUrlDecoder() : Base64.getDecoder();
             return UnsafeByteOperations.unsafeWrap(decoder.decode(text.getBytes(StandardCharsets.ISO_8859_1)));
         } catch (IllegalArgumentException e) {
-            throw wrong(field);
+            throw invalidValue(field);
         }
     }
 
     /** Returns the text, or throws if it has an unpaired surrogate. */
-    private String sound(FieldDescriptor field, String text) throws IOException {
-        if (!isSound(text)) throw wrong(field);
+    private String requireValidUnicode(FieldDescriptor field, String text) throws IOException {
+        if (!isValidUnicode(text)) throw invalidValue(field);
         return text;
     }
 
-    private static boolean isSound(String text) {
+    private static boolean isValidUnicode(String text) {
         return text.codePoints()
                 .noneMatch(point -> point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE);
     }
 
-    private RpcException wrong(FieldDescriptor field) throws IOException {
+    private RpcException invalidValue(FieldDescriptor field) throws IOException {
         var kind = field.getType().name().toLowerCase(java.util.Locale.ROOT);
         var text = in.getText();
-        var shown = text.length() > 64 ? text.substring(0, 64) + "…" : text;
-        return invalid("proto: invalid value for " + kind + " field " + field.getName() + ": " + shown);
+        var displayed = text.length() > 64 ? text.substring(0, 64) + "…" : text;
+        return invalid("proto: invalid value for " + kind + " field " + field.getName() + ": " + displayed);
     }
 }

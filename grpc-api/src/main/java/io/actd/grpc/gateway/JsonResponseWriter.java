@@ -13,18 +13,20 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** The future HTTP response of a unary gateway call. The connection waits on this object directly. */
 final class JsonResponseWriter extends PendingResponse<HttpResponse> implements ResponseWriter {
     private final boolean trailers;
-    private final MemoryBudgets.Share replies;
+    private final MemoryBudgets.Share responseMemory;
     private final BiConsumer<ResponseSource, JsonResponseWriter> streams;
 
     /**
      * @param trailers whether the client accepts HTTP trailers
-     * @param replies the memory budget for responses
+     * @param responseMemory the memory budget for responses
      * @param streams completes this future with a streamed response
      */
     JsonResponseWriter(
-            boolean trailers, MemoryBudgets.Share replies, BiConsumer<ResponseSource, JsonResponseWriter> streams) {
+            boolean trailers,
+            MemoryBudgets.Share responseMemory,
+            BiConsumer<ResponseSource, JsonResponseWriter> streams) {
         this.trailers = trailers;
-        this.replies = replies;
+        this.responseMemory = responseMemory;
         this.streams = streams;
     }
 
@@ -33,8 +35,8 @@ final class JsonResponseWriter extends PendingResponse<HttpResponse> implements 
         if (isDone()) return false;
         byte[] json = JsonWriter.message(response);
         return complete(
-                json.length > BufferedResponse.LEAST_BYTES
-                        ? JsonResponses.ok(BufferedResponse.of(json, replies))
+                json.length > BufferedResponse.THRESHOLD_BYTES
+                        ? JsonResponses.ok(BufferedResponse.of(json, responseMemory))
                         : JsonResponses.ok(json, trailers));
     }
 
@@ -46,7 +48,7 @@ final class JsonResponseWriter extends PendingResponse<HttpResponse> implements 
     }
 
     @Override
-    public boolean failed(GrpcStatus status) {
+    public boolean fail(GrpcStatus status) {
         return complete(JsonResponses.failed(status, trailers));
     }
 }

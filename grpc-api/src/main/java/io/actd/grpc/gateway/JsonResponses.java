@@ -19,7 +19,7 @@ final class JsonResponses {
     private static final HttpResponse OK =
             HttpResponse.create().addHeader(RawHeader.create("Grpc-Metadata-Content-Type", "application/grpc"));
     private static final HttpHeader TRAILER = RawHeader.create("Trailer", "Grpc-Trailer-Content-Type");
-    private static final List<HttpHeader> LAST =
+    private static final List<HttpHeader> TRAILERS =
             List.of(RawHeader.create("Grpc-Trailer-Content-Type", "application/grpc"));
 
     /** HTTP statuses, indexed by gRPC code (spec errors.md §10). */
@@ -59,7 +59,7 @@ final class JsonResponses {
     }
 
     /** The response to a stream that completed without a message. It has neither a content type nor metadata. */
-    static HttpResponse nothing() {
+    static HttpResponse emptyStream() {
         return HttpResponse.create()
                 .withEntity(HttpEntities.createChunked(ContentTypes.NO_CONTENT_TYPE, Source.empty()));
     }
@@ -70,7 +70,7 @@ final class JsonResponses {
         if (!trailers) return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
         Source<HttpEntity.ChunkStreamPart, NotUsed> parts = Source.from(List.of(
                 HttpEntity.ChunkStreamPart.create(ByteString.fromArrayUnsafe(json)),
-                HttpEntity.ChunkStreamPart.createLast("", LAST)));
+                HttpEntity.ChunkStreamPart.createLast("", TRAILERS)));
         return response.addHeader(TRAILER)
                 .withEntity(new org.apache.pekko.http.scaladsl.model.HttpEntity.Chunked(
                         (org.apache.pekko.http.scaladsl.model.ContentType)

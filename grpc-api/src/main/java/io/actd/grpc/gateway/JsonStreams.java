@@ -22,19 +22,19 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Serves streaming calls, with one line of JSON for each response (spec wire.md §8.3). */
-record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
+record JsonStreams(CallPipeline pipeline, RequestBodyReader bodies) {
     <Q extends Message> CompletionStage<HttpResponse> serve(
             RpcMethod.Streaming<Q> method, HttpRequest request, JsonHeaders headers) {
         if (method.descriptor().isClientStreaming()) {
             // HTTP/1 clients read no response before they have sent their whole request.
             Source<ByteString, ?> body = request.protocol().value().equals("HTTP/2.0")
                     ? request.entity().getDataBytes()
-                    : Source.completionStage(bodies.whole(request, headers.caller()));
-            return lines(method, bodies.messages(body, method.requests(), headers.caller()), request, headers);
+                    : Source.completionStage(bodies.readFully(request, headers.caller()));
+            return lines(method, bodies.messages(body, method.parser(), headers.caller()), request, headers);
         }
-        return bodies.whole(request, headers.caller())
+        return bodies.readFully(request, headers.caller())
                 .thenCompose(
-                        body -> lines(method, Source.single(bodies.message(body, method.requests())), request, headers))
+                        body -> lines(method, Source.single(bodies.message(body, method.parser())), request, headers))
                 .exceptionally(
                         failure -> JsonResponses.failed(RpcException.of(failure).status(), headers.trailers()));
     }
@@ -42,18 +42,18 @@ record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
     private <Q extends Message> CompletionStage<HttpResponse> lines(
             RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, HttpRequest request, JsonHeaders headers) {
         var lines = method.encode(results(method, messages, headers.caller()), JsonLines.INSTANCE);
-        return begin(lines, request).handle((begun, failure) -> {
+        return begin(lines, request).handle((started, failure) -> {
             if (failure != null)
                 return JsonResponses.failedStream(RpcException.of(failure).status());
-            if (begun.first().isEmpty()) return JsonResponses.nothing();
-            return JsonResponses.ok(Source.from(begun.first()).concat(withError(begun.second())));
+            if (started.first().isEmpty()) return JsonResponses.emptyStream();
+            return JsonResponses.ok(Source.from(started.first()).concat(withError(started.second())));
         });
     }
 
     private <Q extends Message> Source<StreamMessage, NotUsed> results(
             RpcMethod.Streaming<Q> method, Source<Q, NotUsed> messages, Caller caller) {
         try {
-            return chain.serve(method, messages, caller);
+            return pipeline.serve(method, messages, caller);
         } catch (RpcException failure) {
             return Source.failed(failure);
         }
@@ -76,8 +76,9 @@ record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
      * If the client disconnects before it, the stream is cancelled here; afterwards the connection cancels it.
      */
     CompletionStage<Pair<List<ByteString>, Source<ByteString, NotUsed>>> begin(
-            Source<ByteString, NotUsed> answers, HttpRequest request) {
-        var running = answers.viaMat(KillSwitches.single(), Keep.right())
+            Source<ByteString, NotUsed> serveWebSocket, HttpRequest request) {
+        var running = serveWebSocket
+                .viaMat(KillSwitches.single(), Keep.right())
                 .prefixAndTail(1)
                 .toMat(Sink.head(), Keep.both())
                 .run(bodies.materializer());
@@ -86,9 +87,9 @@ record JsonStreams(CallPipeline chain, RequestBodyReader bodies) {
     }
 
     /** The responses for a WebSocket, one text message each. */
-    <Q extends Message> Source<TextMessage, NotUsed> answers(
+    <Q extends Message> Source<TextMessage, NotUsed> serveWebSocket(
             RpcMethod.Streaming<Q> method, Source<ByteString, ?> frames, Caller caller) {
-        var messages = bodies.messages(frames, method.requests(), caller);
+        var messages = bodies.messages(frames, method.parser(), caller);
         var wanted = method.descriptor().isClientStreaming() ? messages : messages.take(1);
         return results(method, wanted, caller)
                 .map(JsonStreams::text)

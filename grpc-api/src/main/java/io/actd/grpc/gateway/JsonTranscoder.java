@@ -35,7 +35,7 @@ final class JsonTranscoder {
     }
 
     /** The output for one part. It keeps no large buffer between parts. */
-    private static final class Text extends ByteArrayOutputStream {
+    private static final class OutputBuffer extends ByteArrayOutputStream {
         byte[] take() {
             var bytes = toByteArray();
             buf = new byte[0];
@@ -55,7 +55,7 @@ final class JsonTranscoder {
 
     /** Returns the function that gives the JSON text for each part of such a message. */
     static UnaryOperator<byte[]> inParts(Descriptor type, int sizeBytes) {
-        var text = new Text();
+        var text = new OutputBuffer();
         try {
             var out = JsonWriter.generator(text);
             var transcoder = new JsonTranscoder(type, sizeBytes, out);
@@ -119,7 +119,7 @@ final class JsonTranscoder {
     }
 
     private void writeScalar(FieldDescriptor field, CodedInputStream in) throws IOException {
-        if (field.isPackable()) throw unused(field);
+        if (field.isPackable()) throw unsupported(field);
         switch (field.getType()) {
             case BYTES -> {
                 var text = Base64.getEncoder().encode(in.readByteArray());
@@ -136,11 +136,11 @@ final class JsonTranscoder {
                 if (known == null) out.writeNumber(number);
                 else out.writeString(known.getName());
             }
-            default -> throw unused(field);
+            default -> throw unsupported(field);
         }
     }
 
-    private static IllegalStateException unused(FieldDescriptor field) {
+    private static IllegalStateException unsupported(FieldDescriptor field) {
         return new IllegalStateException(field.getFullName() + " has an unsupported field type");
     }
 }

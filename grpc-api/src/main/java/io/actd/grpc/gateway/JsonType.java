@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks up the fields of a message by their proto name or their JSON name. */
 final class JsonType {
-    private static final Map<Descriptor, JsonType> KNOWN = new ConcurrentHashMap<>();
+    private static final Map<Descriptor, JsonType> CACHE = new ConcurrentHashMap<>();
 
     private final Map<String, FieldDescriptor> byName = new HashMap<>();
 
@@ -24,8 +24,8 @@ final class JsonType {
     }
 
     static JsonType of(Descriptor message) {
-        var known = KNOWN.get(message);
-        return known != null ? known : KNOWN.computeIfAbsent(message, JsonType::new);
+        var known = CACHE.get(message);
+        return known != null ? known : CACHE.computeIfAbsent(message, JsonType::new);
     }
 
     @Nullable

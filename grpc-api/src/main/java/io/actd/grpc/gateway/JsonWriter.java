@@ -17,7 +17,7 @@ final class JsonWriter {
             new JsonFactoryBuilder().rootValueSeparator((String) null).build();
 
     /** Initial buffer space for field names, quotes and decimal numbers. */
-    private static final int ROOM_BYTES = 256;
+    private static final int OVERHEAD_BYTES = 256;
 
     private JsonWriter() {}
 
@@ -26,12 +26,12 @@ final class JsonWriter {
     }
 
     static byte[] message(Message message) {
-        return written(message.getSerializedSize(), out -> write(message, out));
+        return toBytes(message.getSerializedSize(), out -> write(message, out));
     }
 
     /** One line of a stream: {@code {"result":…}}. */
     static byte[] result(Message message) {
-        return written(message.getSerializedSize(), out -> {
+        return toBytes(message.getSerializedSize(), out -> {
             out.writeStartObject();
             out.writeFieldName("result");
             write(message, out);
@@ -42,12 +42,12 @@ final class JsonWriter {
 
     /** {@code {"code":…,"message":…}}, a {@code google.rpc.Status}. */
     static byte[] status(GrpcStatus status) {
-        return written(status.message().length(), out -> write(status, out));
+        return toBytes(status.message().length(), out -> write(status, out));
     }
 
     /** The last line of a stream that failed. */
     static byte[] error(GrpcStatus status) {
-        return written(status.message().length(), out -> {
+        return toBytes(status.message().length(), out -> {
             out.writeStartObject();
             out.writeFieldName("error");
             write(status, out);
@@ -63,8 +63,8 @@ final class JsonWriter {
         out.writeEndObject();
     }
 
-    static byte[] written(int messageBytes, Content content) {
-        var bytes = new ByteArrayOutputStream(messageBytes + messageBytes / 2 + ROOM_BYTES);
+    static byte[] toBytes(int messageBytes, Content content) {
+        var bytes = new ByteArrayOutputStream(messageBytes + messageBytes / 2 + OVERHEAD_BYTES);
         try (var out = generator(bytes)) {
             content.write(out);
         } catch (IOException e) {

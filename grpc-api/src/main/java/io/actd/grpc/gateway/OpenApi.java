@@ -23,7 +23,7 @@ final class OpenApi {
 
     /** @param methods by path */
     static byte[] of(String version, Map<String, MethodDescriptor> methods) {
-        return JsonWriter.written(1 << 16, out -> new OpenApi(out).document(version, methods));
+        return JsonWriter.toBytes(1 << 16, out -> new OpenApi(out).document(version, methods));
     }
 
     private interface Content {
@@ -85,7 +85,7 @@ final class OpenApi {
                         json(() -> reference(method.getInputType()));
                     });
                     object("responses", () -> {
-                        object("200", () -> answer(method));
+                        object("200", () -> writeResponse(method));
                         object("default", () -> {
                             out.writeStringField("description", "An error with its gRPC status code.");
                             json(() -> out.writeStringField("$ref", SCHEMAS + STATUS));
@@ -94,7 +94,7 @@ final class OpenApi {
                 }));
     }
 
-    private void answer(MethodDescriptor method) throws IOException {
+    private void writeResponse(MethodDescriptor method) throws IOException {
         if (!method.isServerStreaming()) {
             out.writeStringField("description", "A successful response.");
             json(() -> reference(method.getOutputType()));

@@ -29,9 +29,9 @@ import org.apache.pekko.util.ByteString;
  *
  * @param maxBytes the largest accepted message, measured in its protobuf encoding
  * @param memory accounts for bodies that arrive in chunks
- * @param patience how long a body may take to arrive completely
+ * @param requestTimeout how long a body may take to arrive completely
  */
-record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, Materializer materializer) {
+record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration requestTimeout, Materializer materializer) {
     /** Malformed client input is not a server error, so it is not logged. */
     private static final Attributes NO_LOG =
             Attributes.createLogLevels(Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
@@ -43,25 +43,25 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
         return (int) Math.min(Integer.MAX_VALUE, (long) JSON_OVERHEAD * maxBytes);
     }
 
-    CompletionStage<ByteString> whole(HttpRequest request, Caller caller) {
+    CompletionStage<ByteString> readFully(HttpRequest request, Caller caller) {
         if (request.entity() instanceof HttpEntity.Strict strict
                 && strict.getData().length() <= maxJsonBytes()) {
             return CompletableFuture.completedFuture(strict.getData());
         }
-        var whole = new Whole(maxJsonBytes(), caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
+        var collector = new BodyCollector(maxJsonBytes(), caller.memory(MemoryBudgets.Budget.REQUESTS, memory));
         return request.entity()
                 .getDataBytes()
-                .completionTimeout(patience)
-                .runForeach(whole::add, materializer)
+                .completionTimeout(requestTimeout)
+                .runForeach(collector::add, materializer)
                 .handle((done, failure) -> {
-                    var bytes = whole.buffer.bytes();
-                    whole.buffer.clear();
+                    var bytes = collector.buffer.bytes();
+                    collector.buffer.clear();
                     if (failure instanceof TimeoutException) throw new RpcException(EtcdError.DEADLINE_EXCEEDED);
-                    if (failure != null) throw new RpcException(GrpcStatus.CLIENT_LEFT);
-                    if (whole.length > maxJsonBytes()) {
+                    if (failure != null) throw new RpcException(GrpcStatus.CONTEXT_CANCELED);
+                    if (collector.length > maxJsonBytes()) {
                         throw tooLarge("actd: received JSON larger than max (" + maxJsonBytes() + " bytes)");
                     }
-                    if (whole.refused) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+                    if (collector.rejected) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
                     return bytes;
                 });
     }
@@ -70,25 +70,26 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
      * Collects a chunked body. After a rejection the rest is still read and discarded, up to a limit; otherwise the
      * HTTP/2 stream would be reset before its client has read the response.
      */
-    private static final class Whole {
+    private static final class BodyCollector {
         private static final long MAX_DISCARDED_BYTES = 16L << 20;
 
         private final int maxBytes;
         private final RequestBuffer buffer;
         private long length;
-        private boolean refused;
+        private boolean rejected;
 
-        private Whole(int maxBytes, MemoryBudgets.Share held) {
+        private BodyCollector(int maxBytes, MemoryBudgets.Share held) {
             this.maxBytes = maxBytes;
             this.buffer = new RequestBuffer(held);
         }
 
         private void add(ByteString more) {
             length += more.length();
-            if (length > maxBytes + MAX_DISCARDED_BYTES) throw new IllegalStateException("request body exceeds the discard limit");
+            if (length > maxBytes + MAX_DISCARDED_BYTES)
+                throw new IllegalStateException("request body exceeds the discard limit");
             buffer.add(more);
-            refused = refused || length > maxBytes || !buffer.tryReserve(0);
-            if (refused) buffer.clear();
+            rejected = rejected || length > maxBytes || !buffer.tryReserve(0);
+            if (rejected) buffer.clear();
         }
     }
 
@@ -110,13 +111,13 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
      * §8.3). The source fails if there is no memory for an incomplete value.
      */
     <Q extends Message> Source<Q, NotUsed> messages(Source<ByteString, ?> body, Parser<Q> parser, Caller caller) {
-        var buffered = new Buffered(
+        var buffered = new ScannerMemory(
                 caller.memory(MemoryBudgets.Budget.REQUESTS, memory).reserve());
         return body.map(buffered::add)
                 .via(JsonFraming.objectScanner(maxJsonBytes()))
                 .map(json -> message(buffered.remove(json), parser))
-                .watchTermination((unused, ended) -> {
-                    ended.whenCompleteAsync((done, failure) -> buffered.memory.close(), Runnable::run);
+                .watchTermination((unsupported, terminated) -> {
+                    terminated.whenCompleteAsync((done, failure) -> buffered.memory.close(), Runnable::run);
                     return NotUsed.getInstance();
                 })
                 .addAttributes(NO_LOG)
@@ -128,12 +129,12 @@ record RequestBodyReader(int maxBytes, MemoryBudgets memory, Duration patience, 
     }
 
     /** Counts the bytes in the buffer of a JSON scanner. */
-    private static final class Buffered {
+    private static final class ScannerMemory {
         private final MemoryBudgets.Reservation memory;
         private int lastChunkBytes;
         private boolean rejected;
 
-        private Buffered(MemoryBudgets.Reservation memory) {
+        private ScannerMemory(MemoryBudgets.Reservation memory) {
             this.memory = memory;
         }
 

@@ -43,8 +43,8 @@ final class Routes {
 
     private Routes() {}
 
-    private static void add(String service, String below, String methods) {
-        var prefix = below.isEmpty() ? "/v3/" : "/v3/" + below + "/";
+    private static void add(String service, String basePath, String methods) {
+        var prefix = basePath.isEmpty() ? "/v3/" : "/v3/" + basePath + "/";
         for (var method : methods.split(", ")) {
             var names = method.split(" ");
             BY_PATH.put(prefix + names[1], service + "/" + names[0]);

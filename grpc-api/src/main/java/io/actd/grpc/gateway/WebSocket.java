@@ -23,12 +23,12 @@ final class WebSocket {
     private WebSocket() {}
 
     /**
-     * @param answers maps the incoming bytes to the outgoing messages
+     * @param responses maps the incoming bytes to the outgoing messages
      */
     static HttpResponse open(
             WebSocketUpgrade socket,
             HttpRequest request,
-            BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> answers) {
+            BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> responses) {
         var protocols = new ArrayList<String>();
         socket.getRequestedProtocols().forEach(protocols::add);
         var metadata = new Metadata();
@@ -39,13 +39,13 @@ final class WebSocket {
                 if (cookie.startsWith(COOKIE)) metadata.add("token", cookie.substring(COOKIE.length()));
             }
         });
-        var flow = flow(JsonHeaders.of(request, metadata).caller(), answers);
+        var flow = flow(JsonHeaders.of(request, metadata).caller(), responses);
         return bearer ? socket.handleMessagesWith(flow, BEARER) : socket.handleMessagesWith(flow);
     }
 
     /** Completes when the client closes the socket, even if responses are pending. */
     private static Flow<Message, Message, NotUsed> flow(
-            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> answers) {
+            Caller caller, BiFunction<Source<ByteString, ?>, Caller, Source<TextMessage, ?>> responses) {
         return Flow.lazyFlow(() -> {
                     var open = KillSwitches.shared("web-socket");
                     return Flow.of(Message.class)
@@ -55,7 +55,7 @@ final class WebSocket {
                             })
                             .flatMapConcat(WebSocket::bytes)
                             .prefixAndTail(0)
-                            .flatMapConcat(frames -> answers.apply(frames.second(), caller))
+                            .flatMapConcat(frames -> responses.apply(frames.second(), caller))
                             .<Message>map(text -> text)
                             .via(open.flow());
                 })

@@ -12,7 +12,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /** The host whitelist and the CORS policy of the HTTP endpoints (spec OP-77, OP-78). */
 final class AccessRules {
     private static final String ANY = "*";
-    private static final List<HttpHeader> FOR_EVERYBODY = cors(ANY);
+    private static final List<HttpHeader> ANY_ORIGIN_HEADERS = cors(ANY);
 
     private final Set<String> origins;
     private final Set<String> hosts;
@@ -23,7 +23,7 @@ final class AccessRules {
     }
 
     /** Over TLS any host name is accepted, because the certificate already authenticates the server. */
-    boolean answersTo(HttpRequest request) {
+    boolean allowsHost(HttpRequest request) {
         if (hosts.isEmpty()
                 || hosts.contains(ANY)
                 || request.getUri().getScheme().equals("https")) return true;
@@ -45,7 +45,7 @@ final class AccessRules {
      * it.
      */
     HttpResponse withCors(HttpRequest request, HttpResponse response) {
-        if (origins.contains(ANY)) return with(FOR_EVERYBODY, response);
+        if (origins.contains(ANY)) return with(ANY_ORIGIN_HEADERS, response);
         var origin = request.getHeader("Origin").map(header -> header.value()).orElse("");
         return origins.contains(origin) ? with(cors(origin), response) : response;
     }

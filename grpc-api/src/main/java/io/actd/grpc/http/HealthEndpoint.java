@@ -38,14 +38,14 @@ final class HealthEndpoint {
     CompletionStage<HttpResponse> get(Query query) {
         boolean serializable = query.get("serializable").filter("true"::equals).isPresent();
         var alarm = alarm(QueryParameters.all(query, "exclude"));
-        if (!alarm.isEmpty()) return CompletableFuture.completedFuture(answer(alarm));
+        if (!alarm.isEmpty()) return CompletableFuture.completedFuture(respond(alarm));
         if (!serializable && !member.status().hasLeader()) {
-            return CompletableFuture.completedFuture(answer("RAFT NO LEADER"));
+            return CompletableFuture.completedFuture(respond("RAFT NO LEADER"));
         }
         var read = serializable ? reads.serializable() : reads.linearizable();
         return read.thenApply(error -> {
-            if (!error.isEmpty()) return answer("RANGE ERROR:" + error);
-            return answer(serializable || serving.getAsBoolean() ? "" : NOT_SERVING);
+            if (!error.isEmpty()) return respond("RANGE ERROR:" + error);
+            return respond(serializable || serving.getAsBoolean() ? "" : NOT_SERVING);
         });
     }
 
@@ -59,8 +59,8 @@ final class HealthEndpoint {
         return "";
     }
 
-    private HttpResponse answer(String reason) {
-        metrics.healthServed(reason.isEmpty());
+    private HttpResponse respond(String reason) {
+        metrics.recordHealthCheck(reason.isEmpty());
         return body(reason);
     }
 

@@ -47,7 +47,7 @@ final class HealthReads {
         try {
             return switch (member.state().range(ONE_KEY)) {
                 case Outcome.Success ok -> "";
-                case Outcome.Failure refused -> refused.error().text();
+                case Outcome.Failure rejected -> rejected.error().text();
             };
         } catch (RuntimeException e) {
             return e.toString();

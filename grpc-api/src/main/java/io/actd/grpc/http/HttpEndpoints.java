@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Everything on the client port that is not gRPC (spec operations.md §7.2). */
 public final class HttpEndpoints {
     private static final String OPEN_API = "/openapi.json";
-    private static final String MISTAKEN =
+    private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
     private final ReadApi member;
@@ -29,10 +29,10 @@ public final class HttpEndpoints {
     private final AccessRules access;
     private final HealthEndpoint health;
     private final ProbeEndpoints probes;
-    private final MetricsEndpoint metricsPage;
+    private final MetricsEndpoint metricsEndpoint;
     private final @Nullable Gateway gateway;
     private final @Nullable String openApi;
-    private final boolean certificatesAreUsers;
+    private final boolean clientCertAuth;
 
     /**
      * @param gateway null if the gateway is disabled
@@ -47,7 +47,7 @@ public final class HttpEndpoints {
             @Nullable Gateway gateway,
             BooleanSupplier serving) {
         this.gateway = gateway;
-        this.certificatesAreUsers = config.login().certificates();
+        this.clientCertAuth = config.auth().clientCertAuth();
         this.openApi =
                 gateway == null ? null : new String(gateway.openApi(config.serverVersion()), StandardCharsets.UTF_8);
         this.member = member;
@@ -56,7 +56,7 @@ public final class HttpEndpoints {
         this.access = new AccessRules(config.corsOrigins(), config.hostWhitelist());
         this.health = new HealthEndpoint(member, metrics, serving);
         this.probes = new ProbeEndpoints(member, metrics, serving);
-        this.metricsPage = new MetricsEndpoint(metrics);
+        this.metricsEndpoint = new MetricsEndpoint(metrics);
     }
 
     /** Returns the response of {@code /health} and the probes while the member is starting. */
@@ -66,20 +66,21 @@ public final class HttpEndpoints {
 
     /** Serves a request. Invalid requests get an error response; they never fail the stage. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        if (!access.answersTo(request)) return now(request, AccessRules.misdirected(request));
-        if (isMistaken(request)) return now(request, HttpResponses.plainText(400, MISTAKEN));
+        if (!access.allowsHost(request)) return completed(request, AccessRules.misdirected(request));
+        if (usesCommonNameOnGateway(request))
+            return completed(request, HttpResponses.plainText(400, COMMON_NAME_IGNORED));
         if (request.method().equals(HttpMethods.OPTIONS)) {
-            return now(request, access.withCors(request, HttpResponse.create()));
+            return completed(request, access.withCors(request, HttpResponse.create()));
         }
-        return answer(request).thenApply(response -> access.withCors(request, response));
+        return respond(request).thenApply(response -> access.withCors(request, response));
     }
 
     /**
      * Whether a gateway client may wrongly expect its certificate to authenticate it, as it does over gRPC (spec
      * wire.md §8.6).
      */
-    private boolean isMistaken(HttpRequest request) {
-        if (gateway == null || !certificatesAreUsers || !member.state().auth().enabled()) return false;
+    private boolean usesCommonNameOnGateway(HttpRequest request) {
+        if (gateway == null || !clientCertAuth || !member.state().auth().enabled()) return false;
         return RequestTarget.of(request).path().startsWith("/v3/")
                 && request.getAttribute(AttributeKeys.sslSession)
                         .map(SslSessionInfo::getSession)
@@ -88,32 +89,32 @@ public final class HttpEndpoints {
                         .isPresent();
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request) {
+    private CompletionStage<HttpResponse> respond(HttpRequest request) {
         var target = RequestTarget.of(request);
-        var elsewhere = target.elsewhere(gateway != null);
-        boolean reader =
+        var redirectLocation = target.redirectLocation(gateway != null);
+        boolean withLink =
                 request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
-        if (elsewhere != null) return now(request, HttpResponses.moved(elsewhere, reader));
+        if (redirectLocation != null) return completed(request, HttpResponses.redirect(redirectLocation, withLink));
         if (gateway != null && target.path().startsWith("/v3/")) return gateway.handle(request, target.path());
         request.discardEntityBytes(materializer);
-        return page(request, target.path());
+        return serveEndpoint(request, target.path());
     }
 
-    private CompletionStage<HttpResponse> page(HttpRequest request, String path) {
+    private CompletionStage<HttpResponse> serveEndpoint(HttpRequest request, String path) {
         boolean known =
                 switch (path) {
                     case "/health", "/version", "/metrics", "/debug/vars" -> true;
                     case OPEN_API -> openApi != null;
                     default -> probes.serves(path);
                 };
-        if (!known) return now(HttpResponses.notFound());
-        if (path.equals("/metrics")) return now(metricsPage.get(request));
-        if (!request.method().equals(HttpMethods.GET)) return now(HttpResponses.onlyGet());
+        if (!known) return completed(HttpResponses.notFound());
+        if (path.equals("/metrics")) return completed(metricsEndpoint.get(request));
+        if (!request.method().equals(HttpMethods.GET)) return completed(HttpResponses.methodNotAllowed());
         return switch (path) {
             case "/health" -> health.get(request.getUri().query());
-            case "/version" -> now(version());
-            case "/debug/vars" -> now(DebugVarsEndpoint.get());
-            case OPEN_API -> now(HttpResponses.json(String.valueOf(openApi)));
+            case "/version" -> completed(version());
+            case "/debug/vars" -> completed(DebugVarsEndpoint.get());
+            case OPEN_API -> completed(HttpResponses.json(String.valueOf(openApi)));
             default -> probes.get(path, request.getUri().query());
         };
     }
@@ -126,12 +127,12 @@ public final class HttpEndpoints {
                 + "\",\"storage\":\"" + (storage == null ? "unknown" : storage) + "\"}");
     }
 
-    private CompletionStage<HttpResponse> now(HttpRequest request, HttpResponse response) {
+    private CompletionStage<HttpResponse> completed(HttpRequest request, HttpResponse response) {
         request.discardEntityBytes(materializer);
-        return now(response);
+        return completed(response);
     }
 
-    private static CompletionStage<HttpResponse> now(HttpResponse response) {
+    private static CompletionStage<HttpResponse> completed(HttpResponse response) {
         return CompletableFuture.completedFuture(response);
     }
 }

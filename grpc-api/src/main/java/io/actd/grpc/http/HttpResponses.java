@@ -55,19 +55,19 @@ final class HttpResponses {
     }
 
     /** Spec OP-70. */
-    static HttpResponse onlyGet() {
+    static HttpResponse methodNotAllowed() {
         return plainText(StatusCodes.METHOD_NOT_ALLOWED.intValue(), "Method Not Allowed\n")
                 .addHeaders(List.<HttpHeader>of(RawHeader.create("Allow", "GET")));
     }
 
-    /** A temporary redirect; with {@code reader}, the body has an HTML link. */
-    static HttpResponse moved(String location, boolean reader) {
-        var moved = HttpResponse.create()
+    /** A temporary redirect; with {@code withLink}, the body has an HTML link. */
+    static HttpResponse redirect(String location, boolean withLink) {
+        var redirect = HttpResponse.create()
                 .withStatus(StatusCodes.TEMPORARY_REDIRECT)
                 .addHeader(RawHeader.create("Location", location));
-        return reader
-                ? moved.withEntity(entity(HTML, "<a href=\"" + escaped(location) + "\">Temporary Redirect</a>.\n\n"))
-                : moved;
+        return withLink
+                ? redirect.withEntity(entity(HTML, "<a href=\"" + escaped(location) + "\">Temporary Redirect</a>.\n\n"))
+                : redirect;
     }
 
     /** Escapes HTML with the entities that Go uses. */

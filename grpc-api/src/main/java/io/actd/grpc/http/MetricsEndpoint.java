@@ -44,9 +44,9 @@ final class MetricsEndpoint {
                 .withEntity(HttpEntities.create(type, compressed(bytes)));
     }
 
-    private static boolean accepts(HttpRequest request, String header, String what) {
+    private static boolean accepts(HttpRequest request, String header, String token) {
         return request.getHeader(header)
-                .filter(said -> said.value().contains(what))
+                .filter(value -> value.value().contains(token))
                 .isPresent();
     }
 

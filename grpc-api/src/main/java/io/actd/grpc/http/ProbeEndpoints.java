@@ -27,7 +27,7 @@ final class ProbeEndpoints {
     private static final Logger log = LoggerFactory.getLogger(ProbeEndpoints.class);
 
     /** The result of a check. */
-    private record Result(String check, String error) {
+    private record CheckResult(String check, String error) {
         boolean ok() {
             return error.isEmpty();
         }
@@ -67,15 +67,15 @@ final class ProbeEndpoints {
         for (var excluded : QueryParameters.all(query, "exclude")) {
             if (remaining.remove(excluded) == null) log.warn("{} has no check {} to exclude", path, excluded);
         }
-        CompletionStage<List<Result>> results = CompletableFuture.completedFuture(new ArrayList<>());
+        CompletionStage<List<CheckResult>> results = CompletableFuture.completedFuture(new ArrayList<>());
         for (var check : remaining.entrySet()) {
-            var outcome = check.getValue().get().thenApply(error -> new Result(check.getKey(), error));
+            var outcome = check.getValue().get().thenApply(error -> new CheckResult(check.getKey(), error));
             results = results.thenCombine(outcome, ProbeEndpoints::with);
         }
-        return results.thenApply(all -> answer(path, all, QueryParameters.has(query, "verbose")));
+        return results.thenApply(all -> respond(path, all, QueryParameters.has(query, "verbose")));
     }
 
-    private static List<Result> with(List<Result> results, Result next) {
+    private static List<CheckResult> with(List<CheckResult> results, CheckResult next) {
         results.add(next);
         return results;
     }
@@ -89,18 +89,18 @@ final class ProbeEndpoints {
         return check == null ? null : Map.of(parts[1], check);
     }
 
-    private HttpResponse answer(String path, List<Result> results, boolean verbose) {
+    private HttpResponse respond(String path, List<CheckResult> results, boolean verbose) {
         var type = path.substring(1).split("/", -1)[0];
         var lines = new StringBuilder();
         boolean ok = true;
         for (var result : results) {
-            metrics.probed(type, result.check(), result.ok());
+            metrics.recordProbe(type, result.check(), result.ok());
             ok &= result.ok();
             lines.append(result.line());
         }
         if (type.equals("readyz") && !serving.getAsBoolean()) {
             ok = false;
-            lines.append(new Result("client_listeners", HealthEndpoint.NOT_SERVING).line());
+            lines.append(new CheckResult("client_listeners", HealthEndpoint.NOT_SERVING).line());
         }
         if (ok) return HttpResponses.plainText(200, verbose ? lines + "ok\n" : "ok\n");
         log.atError() // spec OP-75

@@ -10,8 +10,8 @@ final class QueryParameters {
 
     static Set<String> all(Query query, String name) {
         var values = new HashSet<String>();
-        for (var pair : query.toList()) {
-            if (pair.first().equals(name)) values.add(pair.second());
+        for (var keyValue : query.toList()) {
+            if (keyValue.first().equals(name)) values.add(keyValue.second());
         }
         return values;
     }

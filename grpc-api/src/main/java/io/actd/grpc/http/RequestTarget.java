@@ -22,10 +22,10 @@ record RequestTarget(String path, String query) {
     static RequestTarget of(HttpRequest request) {
         var raw = request.getHeader("raw-request-uri").map(HttpHeader::value).orElse("");
         if (!raw.startsWith("/")) raw = request.getUri().getPathString() + query(request);
-        int mark = raw.indexOf('?');
-        var path = decoded(mark < 0 ? raw : raw.substring(0, mark));
+        int queryStart = raw.indexOf('?');
+        var path = decoded(queryStart < 0 ? raw : raw.substring(0, queryStart));
         if (path.startsWith(OLD_GATEWAY)) path = "/v3/" + path.substring(OLD_GATEWAY.length());
-        return new RequestTarget(path, mark < 0 ? "" : raw.substring(mark));
+        return new RequestTarget(path, queryStart < 0 ? "" : raw.substring(queryStart));
     }
 
     private static String query(HttpRequest request) {
@@ -38,7 +38,7 @@ record RequestTarget(String path, String query) {
 
     /** Where to redirect the client if the path is not normalized, else null (spec wire.md §8.1). */
     @Nullable
-    String elsewhere(boolean gateway) {
+    String redirectLocation(boolean gateway) {
         if (gateway && path.equals("/v3")) return "/v3/" + query;
         if (!path.contains("//") && !path.contains("/.")) return null;
         var segments = new ArrayDeque<String>();
@@ -46,9 +46,9 @@ record RequestTarget(String path, String query) {
             if (segment.equals("..")) segments.pollLast();
             else if (!segment.isEmpty() && !segment.equals(".")) segments.add(segment);
         }
-        var tidy = "/" + String.join("/", segments);
-        if (path.endsWith("/") && tidy.length() > 1) tidy += "/";
-        return tidy.equals(path) ? null : encoded(tidy) + query;
+        var normalized = "/" + String.join("/", segments);
+        if (path.endsWith("/") && normalized.length() > 1) normalized += "/";
+        return normalized.equals(path) ? null : encoded(normalized) + query;
     }
 
     private static String encoded(String path) {

@@ -22,45 +22,45 @@ public final class ClientLimits {
     private static final Logger log = LoggerFactory.getLogger(ClientLimits.class);
 
     /** The most recent log message about a limit. */
-    private record Logged(Object client, long nanos) {}
+    private record LastWarning(Object client, long nanos) {}
 
-    private static final long SILENT_NANOS = 1_000_000_000L;
+    private static final long LOG_INTERVAL_NANOS = 1_000_000_000L;
 
     private final ConcurrentMap<InetAddress, Integer> connections = new ConcurrentHashMap<>();
-    private final Map<Limit, Logged> logged = new ConcurrentHashMap<>();
-    private final RateLimiter handshakeLines = RateLimiter.create(10);
-    private final int mostConnections;
+    private final Map<Limit, LastWarning> lastWarnings = new ConcurrentHashMap<>();
+    private final RateLimiter handshakeLogLimiter = RateLimiter.create(10);
+    private final int maxConnections;
     private final ApiMetrics metrics;
 
     /**
-     * @param mostConnections per address; 0 for no limit
+     * @param maxConnections per address; 0 for no limit
      */
-    public ClientLimits(int mostConnections, ApiMetrics metrics) {
-        this.mostConnections = mostConnections == 0 ? Integer.MAX_VALUE : mostConnections;
+    public ClientLimits(int maxConnections, ApiMetrics metrics) {
+        this.maxConnections = maxConnections == 0 ? Integer.MAX_VALUE : maxConnections;
         this.metrics = metrics;
     }
 
-    /** Registers a new connection. Returns false if its address has too many; after true, {@link #left} must follow. */
-    public boolean enters(InetSocketAddress client) {
+    /** Registers a new connection. Returns false if its address has too many; after true, {@link #removeConnection} must follow. */
+    public boolean tryAddConnection(InetSocketAddress client) {
         int now = connections.merge(client.getAddress(), 1, Integer::sum);
-        if (now <= mostConnections) return true;
-        left(client);
-        met(Limit.CONNECTIONS, client);
+        if (now <= maxConnections) return true;
+        removeConnection(client);
+        onExceeded(Limit.CONNECTIONS, client);
         return false;
     }
 
-    /** Unregisters a connection that {@link #enters} has accepted. */
-    public void left(InetSocketAddress client) {
+    /** Unregisters a connection that {@link #tryAddConnection} has accepted. */
+    public void removeConnection(InetSocketAddress client) {
         connections.computeIfPresent(client.getAddress(), (address, open) -> open == 1 ? null : open - 1);
     }
 
     /** Logs a failed TLS handshake, at most ten per second. */
-    public void handshakeFailed(SocketAddress client, Throwable cause) {
+    public void onHandshakeFailure(SocketAddress client, Throwable cause) {
         // Netty's message for plaintext contains all received bytes, which may include a password.
         var reason = cause instanceof NotSslRecordException
                 ? "first record does not look like a TLS handshake"
                 : Objects.toString(cause.getMessage(), "EOF");
-        if (!handshakeLines.tryAcquire()) return;
+        if (!handshakeLogLimiter.tryAcquire()) return;
         log.atWarn()
                 .addKeyValue("remote-addr", client)
                 .addKeyValue("error", reason)
@@ -73,12 +73,12 @@ public final class ClientLimits {
      *
      * @param client its address, as shown in the log
      */
-    public void met(Limit limit, Object client) {
-        metrics.limited(limit);
+    public void onExceeded(Limit limit, Object client) {
+        metrics.recordLimitExceeded(limit);
         long now = System.nanoTime();
-        var before = logged.get(limit);
-        if (before != null && before.client.equals(client) && now - before.nanos < SILENT_NANOS) return;
-        logged.put(limit, new Logged(client, now));
+        var before = lastWarnings.get(limit);
+        if (before != null && before.client.equals(client) && now - before.nanos < LOG_INTERVAL_NANOS) return;
+        lastWarnings.put(limit, new LastWarning(client, now));
         log.atWarn().addKeyValue("remote-addr", client).log(limit.message());
     }
 }

@@ -48,27 +48,27 @@ public final class OpenCallBudget {
     public final class Reservation {
         private final Object connection;
         private final RemoteAddress address;
-        private final boolean free;
+        private final boolean exempt;
         private long bytes;
         private boolean closed;
 
-        private Reservation(Caller caller, boolean free) {
+        private Reservation(Caller caller, boolean exempt) {
             this.connection = caller.connection();
             this.address = caller.address();
-            this.free = free;
+            this.exempt = exempt;
         }
 
         /** Grows to at least this many bytes. False if a limit forbids that; the case is then counted and logged. */
         public boolean growTo(long wantedBytes) {
             if (tryGrowTo(wantedBytes)) return true;
-            limits.met(Limit.OPEN_CALLS, address);
+            limits.onExceeded(Limit.OPEN_CALLS, address);
             return false;
         }
 
         private boolean tryGrowTo(long wantedBytes) {
             synchronized (OpenCallBudget.this) {
                 long more = wantedBytes - bytes;
-                if (free || closed || more <= 0) return true;
+                if (exempt || closed || more <= 0) return true;
                 long held = bytesByConnection.getOrDefault(connection, 0L);
                 boolean hasOtherCalls = held > bytes;
                 if ((hasOtherCalls && held + more > total.limitBytes() / 2) || !total.tryAcquire(more)) return false;
@@ -83,7 +83,7 @@ public final class OpenCallBudget {
             synchronized (OpenCallBudget.this) {
                 if (closed) return;
                 closed = true;
-                if (free) withKeepAlive.remove(connection);
+                if (exempt) withKeepAlive.remove(connection);
                 total.release(bytes);
                 bytesByConnection.computeIfPresent(connection, (same, held) -> held == bytes ? null : held - bytes);
             }

@@ -6,7 +6,7 @@ import org.apache.pekko.util.ByteString;
 /** Collects the chunks of a request, and accounts for their heap. Not thread-safe. */
 public final class RequestBuffer {
     /** The heap overhead of a chunk. It matters because the client chooses how small its chunks are. */
-    private static final int CHUNK_BYTES = 64;
+    private static final int CHUNK_OVERHEAD_BYTES = 64;
 
     private final MemoryBudgets.Reservation memory;
     private ByteString bytes = ByteString.emptyByteString();
@@ -44,7 +44,7 @@ public final class RequestBuffer {
 
     /** Reserves memory for the buffered bytes plus {@code moreBytes}. Returns false if there is not enough. */
     public boolean tryReserve(long moreBytes) {
-        return memory.tryResize(bytes.length() + (long) chunks * CHUNK_BYTES + moreBytes);
+        return memory.tryResize(bytes.length() + (long) chunks * CHUNK_OVERHEAD_BYTES + moreBytes);
     }
 
     /** Drops the bytes and frees their memory. */

@@ -11,7 +11,7 @@ public interface ApiMetrics {
     ApiMetrics NONE = new ApiMetrics() {};
 
     /** Kinds of calls as {@code grpc_type} names them. */
-    enum Kind {
+    enum RpcType {
         UNARY("unary"),
         SERVER_STREAM("server_stream"),
         CLIENT_STREAM("client_stream"),
@@ -19,7 +19,7 @@ public interface ApiMetrics {
 
         private final String label;
 
-        Kind(String label) {
+        RpcType(String label) {
             this.label = label;
         }
 
@@ -34,10 +34,10 @@ public interface ApiMetrics {
         Rpc NONE = new Rpc() {};
 
         /**
-         * Records the start of a call. Returns the value to pass to {@link #handled}: a timestamp, or 0 if calls are
+         * Records the start of a call. Returns the value to pass to {@link #recordHandled}: a timestamp, or 0 if calls are
          * not timed.
          */
-        default long started() {
+        default long recordStarted() {
             return 0;
         }
 
@@ -46,13 +46,13 @@ public interface ApiMetrics {
          *
          * @param code the gRPC status code, 0 to 16
          */
-        default void handled(int code, long mark) {}
+        default void recordHandled(int code, long startNanos) {}
 
         /** Records a request message of this protobuf size. */
-        default void received(int bytes) {}
+        default void recordReceived(int bytes) {}
 
         /** Records a response message of this protobuf size. */
-        default void sent(int bytes) {}
+        default void recordSent(int bytes) {}
 
         /**
          * Starts the trace of a unary call. Returns null if this call is not traced.
@@ -67,18 +67,18 @@ public interface ApiMetrics {
     /** The trace of one call. */
     interface Trace {
         /** The call has proposed a command with this request id. */
-        void proposed(long requestId);
+        void onProposed(long requestId);
 
         /**
          * Finishes the trace. Called once, after everything else.
          *
          * @param code the gRPC status code, 0 to 16
          */
-        void ended(int code);
+        void finish(int code);
     }
 
     /** Returns the counters of a method. Called once per method at startup (spec OP-80). */
-    default Rpc rpc(String service, String method, Kind kind) {
+    default Rpc rpc(String service, String method, RpcType kind) {
         return Rpc.NONE;
     }
 
@@ -87,26 +87,26 @@ public interface ApiMetrics {
      *
      * @param clientApiVersion as the client sent it (spec MD-3); null if absent
      */
-    default void clientRequest(boolean stream, @Nullable String clientApiVersion) {}
+    default void recordClientRequest(boolean stream, @Nullable String clientApiVersion) {}
 
     /** Records the duration of a Range or a read-only Txn, excluding the wait for the read index. */
-    default void ranged(boolean success, long nanos) {}
+    default void recordRange(boolean success, long nanos) {}
 
     /** Records the duration of a Hash or, with {@code upToRevision}, a HashKV. */
-    default void hashed(boolean upToRevision, long nanos) {}
+    default void recordHash(boolean upToRevision, long nanos) {}
 
     /** Counts a {@code /health} response. */
-    default void healthServed(boolean healthy) {}
+    default void recordHealthCheck(boolean healthy) {}
 
     /**
      * Records the result of one check of a probe.
      *
      * @param type {@code livez} or {@code readyz}
      */
-    default void probed(String type, String check, boolean success) {}
+    default void recordProbe(String type, String check, boolean success) {}
 
     /** Counts a client that exceeded a limit. */
-    default void limited(Limit limit) {}
+    default void recordLimitExceeded(Limit limit) {}
 
     /** The exposition formats of Prometheus. */
     enum Format {

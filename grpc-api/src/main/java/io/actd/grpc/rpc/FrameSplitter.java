@@ -34,21 +34,21 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
     private final String encoding;
     private final int maxBytes;
     private final long maxMessages;
-    private final MemoryBudgets.Share bodies;
+    private final MemoryBudgets.Share requestMemory;
     private final Duration timeout;
 
     /**
      * @param encoding {@code identity} or {@code gzip}
      * @param maxBytes the largest message, both compressed and uncompressed
      * @param maxMessages 1 for a unary call
-     * @param bodies the memory budget for incomplete requests
+     * @param requestMemory the memory budget for incomplete requests
      * @param timeout for the rest of a message, or of a unary request; after it the outlet fails with a
      *     {@link TimeoutException}
      */
     public FrameSplitter(
-            String encoding, int maxBytes, long maxMessages, MemoryBudgets.Share bodies, Duration timeout) {
+            String encoding, int maxBytes, long maxMessages, MemoryBudgets.Share requestMemory, Duration timeout) {
         this.timeout = timeout;
-        this.bodies = bodies;
+        this.requestMemory = requestMemory;
         this.encoding = encoding;
         this.maxBytes = maxBytes;
         this.maxMessages = maxMessages;
@@ -68,10 +68,10 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
         private static final int UNKNOWN = -1;
         private static final String TIMER = "timeout";
 
-        private final RequestBuffer pending = new RequestBuffer(bodies);
+        private final RequestBuffer pending = new RequestBuffer(requestMemory);
         private int length = UNKNOWN; // of the frame at the head of pending, once its prefix is here
         private long messages;
-        private boolean refused;
+        private boolean rejected;
         private long discarded;
 
         /** A unary request stays in memory until the client half-closes. */
@@ -82,7 +82,7 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
             var handler = new AbstractInOutHandler() {
                 @Override
                 public void onPush() {
-                    take(grab(in));
+                    receive(grab(in));
                 }
 
                 @Override
@@ -92,7 +92,7 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
 
                 @Override
                 public void onUpstreamFinish() {
-                    if (refused) completeStage();
+                    if (rejected) completeStage();
                     else if (isAvailable(out)) advance();
                 }
 
@@ -105,8 +105,8 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
             setHandler(out, handler);
         }
 
-        private void take(ByteString bytes) {
-            if (refused) {
+        private void receive(ByteString bytes) {
+            if (rejected) {
                 discarded += bytes.length();
                 if (discarded > MAX_DISCARDED_BYTES) completeStage();
                 else pull(in);
@@ -127,7 +127,7 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
                 else if (pending.bytes().isEmpty()) completeStage();
                 else throw FrameValidator.truncated();
             } catch (RpcException failure) {
-                refuse(failure);
+                reject(failure);
             }
         }
 
@@ -138,7 +138,7 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
 
         @Override
         public void onTimer(Object key) {
-            if (!refused) refuse(new TimeoutException());
+            if (!rejected) reject(new TimeoutException());
         }
 
         private @Nullable ByteString nextFrame() {
@@ -163,13 +163,13 @@ public final class FrameSplitter extends GraphStage<FlowShape<ByteString, ByteSt
             pending.clear();
         }
 
-        private void refuse(Exception failure) {
+        private void reject(Exception failure) {
             fail(out, failure);
             discardRest();
         }
 
         private void discardRest() {
-            refused = true;
+            rejected = true;
             pending.clear();
             if (isClosed(in)) completeStage();
             else if (!hasBeenPulled(in)) pull(in);

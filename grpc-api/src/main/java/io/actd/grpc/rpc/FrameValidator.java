@@ -94,18 +94,18 @@ public final class FrameValidator {
     }
 
     /** Frames a message that is too large for pekko-grpc, which marshals only what is in memory. */
-    static final class Parts implements UnaryOperator<byte[]> {
+    static final class PartFramer implements UnaryOperator<byte[]> {
         private final int sizeBytes;
-        private boolean begun;
+        private boolean prefixWritten;
 
-        Parts(int sizeBytes) {
+        PartFramer(int sizeBytes) {
             this.sizeBytes = sizeBytes;
         }
 
         @Override
         public byte[] apply(byte[] part) {
-            if (begun) return part;
-            begun = true;
+            if (prefixWritten) return part;
+            prefixWritten = true;
             return withPrefix(sizeBytes, part);
         }
     }

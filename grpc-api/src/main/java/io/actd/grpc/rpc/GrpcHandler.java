@@ -48,13 +48,13 @@ public final class GrpcHandler {
     private static final int REFLECTION_STREAM_BYTES = 64 << 10;
 
     private final MethodTable methods;
-    private final CallPipeline chain;
+    private final CallPipeline pipeline;
     private final int maxBytes;
     private final Materializer materializer;
     private final MemoryBudgets memory;
     private final Executor inflater;
     private final ClientLimits limits;
-    private final Duration patience;
+    private final Duration requestTimeout;
     private final Marshalling marshalling;
 
     /** Created on first use, because it loads many classes. */
@@ -63,19 +63,19 @@ public final class GrpcHandler {
 
     /**
      * @param maxBytes the largest accepted message
-     * @param patience how long a message may take to arrive completely
+     * @param requestTimeout how long a message may take to arrive completely
      */
     public GrpcHandler(
             MethodTable methods,
-            CallPipeline chain,
+            CallPipeline pipeline,
             int maxBytes,
             Materializer materializer,
             ReadApi member,
             ClientLimits limits,
-            Duration patience) {
-        this.patience = patience;
+            Duration requestTimeout) {
+        this.requestTimeout = requestTimeout;
         this.methods = methods;
-        this.chain = chain;
+        this.pipeline = pipeline;
         this.maxBytes = maxBytes;
         this.materializer = materializer;
         this.memory = member.memory();
@@ -86,12 +86,12 @@ public final class GrpcHandler {
                 Suppliers.memoize(() -> ServerReflection.create(methods.descriptions(), materializer.system()));
     }
 
-    private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget holder) {
-        return request.getAttribute(Caller.CONNECTION_MEMORY).orElse(memory).of(holder);
+    private MemoryBudgets.Share memory(HttpRequest request, MemoryBudgets.Budget budget) {
+        return request.getAttribute(Caller.CONNECTION_MEMORY).orElse(memory).of(budget);
     }
 
-    private MemoryBudgets.Reservation reserve(HttpRequest request, MemoryBudgets.Budget holder, long bytes) {
-        var held = memory(request, holder).reserve();
+    private MemoryBudgets.Reservation reserve(HttpRequest request, MemoryBudgets.Budget budget, long bytes) {
+        var held = memory(request, budget).reserve();
         if (!held.tryResize(bytes)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
         return held;
     }
@@ -104,7 +104,7 @@ public final class GrpcHandler {
     }
 
     /** True if the path names a method, whatever the content type says. */
-    public boolean knows(HttpRequest request) {
+    public boolean hasMethod(HttpRequest request) {
         var service = methods.service(segment(request.uri().path(), 0));
         return service != null && service.containsKey(segment(request.uri().path(), 1));
     }
@@ -135,24 +135,24 @@ public final class GrpcHandler {
 
     private <Q extends Message> CompletionStage<HttpResponse> unary(
             RpcMethod.Unary<Q> method, HttpRequest request, GrpcHeaders headers) {
-        var answer = new GrpcResponseWriter(marshalling, headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory));
+        var writer = new GrpcResponseWriter(marshalling, headers.caller().memory(MemoryBudgets.Budget.REPLIES, memory));
         single(request, headers.encoding()).whenComplete((frame, failure) -> {
             try {
                 if (failure == null)
-                    chain.serve(method, marshalling.unmarshal(frame, method.requests()), headers.caller(), answer);
-                else answer.failed(RpcException.of(failure).status());
+                    pipeline.serve(method, marshalling.unmarshal(frame, method.parser()), headers.caller(), writer);
+                else writer.fail(RpcException.of(failure).status());
             } catch (RuntimeException | StackOverflowError e) {
-                answer.failed(RpcException.of(e).status());
+                writer.fail(RpcException.of(e).status());
             }
         });
-        return answer;
+        return writer;
     }
 
     private <Q extends Message> HttpResponse stream(
             RpcMethod.Streaming<Q> method, HttpRequest request, GrpcHeaders headers) {
         var requests = frames(request, headers.encoding(), maxBytes, Long.MAX_VALUE)
-                .map(frame -> marshalling.unmarshal(frame, method.requests()));
-        return marshalling.marshalStream(method, chain.serve(method, requests, headers.caller()));
+                .map(frame -> marshalling.unmarshal(frame, method.parser()));
+        return marshalling.marshalStream(method, pipeline.serve(method, requests, headers.caller()));
     }
 
     /**
@@ -178,7 +178,7 @@ public final class GrpcHandler {
                     }
                 })
                 .handle((response, failure) -> failure == null
-                        ? Marshalling.likeEtcd(response)
+                        ? Marshalling.withEtcdHeaders(response)
                         : GrpcResponses.failed(RpcException.of(failure).status()));
     }
 
@@ -207,11 +207,15 @@ public final class GrpcHandler {
         return request.entity()
                 .getDataBytes()
                 .mapMaterializedValue(ignored -> NotUsed.getInstance())
-                .mapError(Throwable.class, e -> new RpcException(GrpcStatus.CLIENT_LEFT))
+                .mapError(Throwable.class, e -> new RpcException(GrpcStatus.CONTEXT_CANCELED))
                 .via(new FrameSplitter(
-                        encoding, maxBytes, maxMessages, memory(request, MemoryBudgets.Budget.REQUESTS), patience))
+                        encoding,
+                        maxBytes,
+                        maxMessages,
+                        memory(request, MemoryBudgets.Budget.REQUESTS),
+                        requestTimeout))
                 .mapError(TimeoutException.class, e -> {
-                    limits.met(Limit.BODY, client(request));
+                    limits.onExceeded(Limit.BODY, client(request));
                     return new RpcException(EtcdError.DEADLINE_EXCEEDED);
                 });
     }

@@ -12,20 +12,20 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** The future HTTP response of a unary gRPC call. Thread-safe. */
 final class GrpcResponseWriter extends PendingResponse<HttpResponse> implements ResponseWriter {
     private final Marshalling marshalling;
-    private final MemoryBudgets.Share replies;
+    private final MemoryBudgets.Share responseMemory;
 
-    /** @param replies counts large responses until they are sent */
-    GrpcResponseWriter(Marshalling marshalling, MemoryBudgets.Share replies) {
+    /** @param responseMemory counts large responses until they are sent */
+    GrpcResponseWriter(Marshalling marshalling, MemoryBudgets.Share responseMemory) {
         this.marshalling = marshalling;
-        this.replies = replies;
+        this.responseMemory = responseMemory;
     }
 
     @Override
     public boolean ok(Message response) {
         if (isDone()) return false;
         int sizeBytes = response.getSerializedSize();
-        if (sizeBytes <= BufferedResponse.LEAST_BYTES) return complete(marshalling.marshal(response));
-        var release = BufferedResponse.hold(sizeBytes, replies);
+        if (sizeBytes <= BufferedResponse.THRESHOLD_BYTES) return complete(marshalling.marshal(response));
+        var release = BufferedResponse.reserve(sizeBytes, responseMemory);
         if (complete(marshalling.marshal(response).addAttribute(BufferedResponse.RELEASE, release))) return true;
         release.run();
         return false;
@@ -33,11 +33,11 @@ final class GrpcResponseWriter extends PendingResponse<HttpResponse> implements 
 
     @Override
     public boolean ok(ResponseSource response) {
-        return complete(GrpcResponses.inParts(response.source((type, size) -> new FrameValidator.Parts(size))));
+        return complete(GrpcResponses.inParts(response.source((type, size) -> new FrameValidator.PartFramer(size))));
     }
 
     @Override
-    public boolean failed(GrpcStatus status) {
+    public boolean fail(GrpcStatus status) {
         return complete(GrpcResponses.failed(status));
     }
 }

@@ -26,7 +26,7 @@ public final class GrpcResponses {
             MediaTypes.applicationBinary("grpc", true).toContentType();
 
     private static final Escaper PERCENT_ENCODER = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
-    private static final ChunkStreamPart GOOD_END = end(GrpcStatus.OK);
+    private static final ChunkStreamPart OK_TRAILERS = end(GrpcStatus.OK);
 
     private GrpcResponses() {}
 
@@ -37,7 +37,7 @@ public final class GrpcResponses {
 
     /** A response of these chunks, followed by trailers with the final status. */
     private static HttpResponse parts(Source<ChunkStreamPart, NotUsed> parts) {
-        Source<ChunkStreamPart, Object> all = parts.concatLazy(Source.single(GOOD_END))
+        Source<ChunkStreamPart, Object> all = parts.concatLazy(Source.single(OK_TRAILERS))
                 .recover(new PFBuilder<Throwable, ChunkStreamPart>()
                         .matchAny(failure -> end(RpcException.of(failure).status()))
                         .build())

@@ -86,17 +86,18 @@ final class Marshalling implements StreamEncoding {
     }
 
     HttpResponse marshal(Message response) {
-        return likeEtcd(GrpcMarshalling.marshal(response, RESPONSES, writer, materializer.system(), ERRORS));
+        return withEtcdHeaders(GrpcMarshalling.marshal(response, RESPONSES, writer, materializer.system(), ERRORS));
     }
 
     HttpResponse marshalStream(RpcMethod.Streaming<?> method, Source<StreamMessage, NotUsed> responses) {
         if (method.inParts()) return GrpcResponses.inParts(method.encode(responses, this));
         var messages = responses.map(response -> ((StreamMessage.Whole) response).message());
-        return likeEtcd(GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
+        return withEtcdHeaders(
+                GrpcMarshalling.marshalStream(messages, RESPONSES, writer, materializer.system(), ERRORS));
     }
 
     /** etcd sends {@code application/grpc} without a suffix, and no {@code grpc-encoding} (spec MD-4). */
-    static HttpResponse likeEtcd(HttpResponse response) {
+    static HttpResponse withEtcdHeaders(HttpResponse response) {
         return response.removeHeader("grpc-encoding")
                 .withEntity((ResponseEntity) response.entity().withContentType(GrpcResponses.GRPC));
     }

@@ -75,7 +75,7 @@ import java.util.stream.Collectors;
 /** {@code etcdserverpb.Auth} (spec auth.md). Changes go through the log; reads do not. */
 public final class AuthService implements Auth {
     /** The permission of the {@code root} role, regardless of what it was granted (spec A-12). */
-    private static final Permission EVERYTHING = Permission.newBuilder()
+    private static final Permission ROOT_PERMISSION = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(ByteString.copyFrom(new byte[1]))
             .build();
@@ -86,8 +86,8 @@ public final class AuthService implements Auth {
     /** Bounds the retries of a login during whose password check the auth store changed. */
     private static final int LOGIN_ATTEMPTS = 5;
 
-    private static final int NEW_CLUSTER_LOOKS = 100;
-    private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final int CLUSTER_VERSION_POLLS = 100;
+    private static final Executor POLL_DELAY = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
 
     private final ReadApi member;
     private final ProposalApi proposals;
@@ -215,7 +215,7 @@ public final class AuthService implements Auth {
     private <R extends Message> CompletionStage<R> read(
             AccessControl.Check check, Function<AuthState, Outcome> response) {
         var call = UnaryCall.current();
-        logged(new StateRead(
+        replicatedRead(new StateRead(
                 call,
                 () -> access.read(
                         call.caller(),
@@ -225,18 +225,18 @@ public final class AuthService implements Auth {
     }
 
     private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command) {
-        propose(call, command, NEW_CLUSTER_LOOKS);
+        propose(call, command, CLUSTER_VERSION_POLLS);
     }
 
     /**
      * Proposes a change. A new cluster needs a moment to decide its cluster version, and thus whether it supports auth,
      * so this polls for a while.
      */
-    private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command, int looks) {
+    private void propose(UnaryCall call, Consumer<InternalRaftRequest.Builder> command, int pollsLeft) {
         var members = member.state().members();
         if (!members.allows(Feature.USERS)) {
-            if (members.version() != null || looks == 0) call.refuse(EtcdError.NOT_CAPABLE);
-            else NEXT_LOOK.execute(() -> propose(call, command, looks - 1));
+            if (members.version() != null || pollsLeft == 0) call.reject(EtcdError.NOT_CAPABLE);
+            else POLL_DELAY.execute(() -> propose(call, command, pollsLeft - 1));
             return;
         }
         var request = proposer.command();
@@ -275,14 +275,14 @@ public final class AuthService implements Auth {
         return call.response();
     }
 
-    private void logged(ReadTask read) {
+    private void replicatedRead(ReadTask read) {
         member.linearizableRead(new ReplicatedRead(member, read));
     }
 
     private void hash(String password, UnaryCall call, Consumer<String> then) {
-        logged(new LinearizableRead(member, call, () -> {
-            if (access.refuses(call, AuthChecks::requireRoot)) return;
-            if (PasswordHasher.isTooLong(password)) call.refuse(EtcdError.PASSWORD_TOO_LONG);
+        replicatedRead(new LinearizableRead(member, call, () -> {
+            if (access.rejectIfDenied(call, AuthChecks::requireRoot)) return;
+            if (PasswordHasher.isTooLong(password)) call.reject(EtcdError.PASSWORD_TOO_LONG);
             else
                 passwords.run(
                         call,
@@ -296,16 +296,16 @@ public final class AuthService implements Auth {
         member.linearizableRead(new LinearizableRead(member, call, () -> {
             var auth = member.state().auth();
             var user = auth.user(request.getName());
-            if (!auth.enabled()) call.refuse(EtcdError.AUTH_NOT_ENABLED);
-            else if (user == null) call.refuse(EtcdError.AUTH_FAILED);
-            else if (user.getOptions().getNoPassword()) call.refuse(EtcdError.NO_PASSWORD_USER);
+            if (!auth.enabled()) call.reject(EtcdError.AUTH_NOT_ENABLED);
+            else if (user == null) call.reject(EtcdError.AUTH_FAILED);
+            else if (user.getOptions().getNoPassword()) call.reject(EtcdError.NO_PASSWORD_USER);
             else {
                 passwords.run(call, () -> {
                     if (PasswordHasher.matches(
                             request.getPassword(), user.getPassword().toStringUtf8())) {
-                        welcome(request, auth.revision(), call, attempt);
+                        issueToken(request, auth.revision(), call, attempt);
                     } else {
-                        call.refuse(EtcdError.AUTH_FAILED);
+                        call.reject(EtcdError.AUTH_FAILED);
                     }
                 });
             }
@@ -316,16 +316,16 @@ public final class AuthService implements Auth {
      * Issues a token. The password was checked at that auth revision; if the auth store has changed since, the login is
      * retried.
      */
-    private void welcome(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
+    private void issueToken(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
         switch (tokens) {
-            case TokenProvider.Simple simple -> remember(request, authRevision, call, attempt);
-            case JwtTokenProvider signed -> {
+            case TokenProvider.Simple simple -> proposeSimpleToken(request, authRevision, call, attempt);
+            case JwtTokenProvider jwt -> {
                 boolean changed = member.state().auth().revision() != authRevision;
                 if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
-                else if (signed.canIssue()) call.ok(token(signed.issue(request.getName(), authRevision)));
-                else call.refuse(EtcdError.VERIFY_ONLY_KEY);
+                else if (jwt.canIssue()) call.ok(token(jwt.issue(request.getName(), authRevision)));
+                else call.reject(EtcdError.VERIFY_ONLY_KEY);
             }
-            case TokenProvider.None none -> call.refuse(EtcdError.AUTH_FAILED);
+            case TokenProvider.None none -> call.reject(EtcdError.AUTH_FAILED);
         }
     }
 
@@ -337,21 +337,22 @@ public final class AuthService implements Auth {
     }
 
     /** A simple token goes through the log, because all members must know it. */
-    private void remember(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
+    private void proposeSimpleToken(AuthenticateRequest request, long authRevision, UnaryCall call, int attempt) {
         var command = proposer.command();
         command.getHeaderBuilder().setAuthRevision(authRevision);
         command.setAuthenticate(InternalAuthenticateRequest.newBuilder()
                 .setName(request.getName())
-                .setSimpleToken(letters()));
+                .setSimpleToken(randomToken()));
         proposals.propose(Command.of(command.build()), outcome -> {
-            boolean changed = outcome instanceof Outcome.Failure refused
-                    && (refused.error() == EtcdError.AUTH_OLD_REVISION || refused.error() == EtcdError.LEADER_CHANGED);
+            boolean changed = outcome instanceof Outcome.Failure rejected
+                    && (rejected.error() == EtcdError.AUTH_OLD_REVISION
+                            || rejected.error() == EtcdError.LEADER_CHANGED);
             if (changed && attempt < LOGIN_ATTEMPTS) login(request, call, attempt + 1);
             else call.complete(outcome);
         });
     }
 
-    private String letters() {
+    private String randomToken() {
         return random.ints(TOKEN_LETTERS, 0, LETTERS.length())
                 .mapToObj(i -> LETTERS.substring(i, i + 1))
                 .collect(Collectors.joining());
@@ -384,7 +385,8 @@ public final class AuthService implements Auth {
     private Outcome role(AuthRoleGetRequest request, AuthState auth) {
         var role = auth.role(request.getRole());
         if (role == null) return Outcome.failure(EtcdError.ROLE_NOT_FOUND);
-        var permissions = request.getRole().equals(AuthState.ROOT) ? List.of(EVERYTHING) : role.getKeyPermissionList();
+        var permissions =
+                request.getRole().equals(AuthState.ROOT) ? List.of(ROOT_PERMISSION) : role.getKeyPermissionList();
         return Outcome.success(AuthRoleGetResponse.newBuilder()
                 .setHeader(header())
                 .addAllPerm(permissions)

@@ -57,21 +57,22 @@ public final class ClusterService implements Cluster {
     @Requires(CHECKED_LATER)
     public CompletionStage<MemberAddResponse> memberAdd(MemberAddRequest request) {
         var call = UnaryCall.current();
-        var urls = PeerUrls.normal(request.getPeerURLsList());
+        var urls = PeerUrls.normalize(request.getPeerURLsList());
         if (urls.isEmpty() || PeerUrls.areTooLong(urls)) { // spec M-3
             throw new RpcException(EtcdError.BAD_MEMBER_URLS);
         }
-        if (access.refuses(call, AuthChecks::requireRoot)) return call.response();
+        if (access.rejectIfDenied(call, AuthChecks::requireRoot)) return call.response();
         var added = Member.newBuilder()
                 .setID(MemberIds.added(urls, clock.instant().getEpochSecond()))
                 .addAllPeerURLs(urls)
                 .setIsLearner(request.getIsLearner())
                 .build();
-        membership.changeMembers(new MemberChange.Add(added), then(call, members -> MemberAddResponse.newBuilder()
-                .setHeader(member.header(0))
-                .setMember(added)
-                .addAllMembers(members)
-                .build()));
+        membership.changeMembers(
+                new MemberChange.Add(added), respondWithMembers(call, members -> MemberAddResponse.newBuilder()
+                        .setHeader(member.header(0))
+                        .setMember(added)
+                        .addAllMembers(members)
+                        .build()));
         return call.response();
     }
 
@@ -80,7 +81,8 @@ public final class ClusterService implements Cluster {
     public CompletionStage<MemberRemoveResponse> memberRemove(MemberRemoveRequest request) {
         var call = UnaryCall.current();
         membership.changeMembers(
-                new MemberChange.Remove(request.getID()), then(call, members -> MemberRemoveResponse.newBuilder()
+                new MemberChange.Remove(request.getID()),
+                respondWithMembers(call, members -> MemberRemoveResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
@@ -97,7 +99,7 @@ public final class ClusterService implements Cluster {
         }
         membership.changeMembers(
                 new MemberChange.Update(request.getID(), request.getPeerURLsList()),
-                then(call, members -> MemberUpdateResponse.newBuilder()
+                respondWithMembers(call, members -> MemberUpdateResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
@@ -109,7 +111,8 @@ public final class ClusterService implements Cluster {
     public CompletionStage<MemberPromoteResponse> memberPromote(MemberPromoteRequest request) {
         var call = UnaryCall.current();
         membership.changeMembers(
-                new MemberChange.Promote(request.getID()), then(call, members -> MemberPromoteResponse.newBuilder()
+                new MemberChange.Promote(request.getID()),
+                respondWithMembers(call, members -> MemberPromoteResponse.newBuilder()
                         .setHeader(member.header(0))
                         .addAllMembers(members)
                         .build()));
@@ -136,11 +139,12 @@ public final class ClusterService implements Cluster {
     }
 
     /** Responds with the members after the change, whether it was applied here or on the leader. */
-    private static ResponseCallback then(UnaryCall call, Function<List<Member>, Message> answer) {
+    private static ResponseCallback respondWithMembers(UnaryCall call, Function<List<Member>, Message> toResponse) {
         return outcome -> {
             switch (outcome) {
-                case Outcome.Success ok -> call.ok(answer.apply(((MemberListResponse) ok.response()).getMembersList()));
-                case Outcome.Failure refused -> call.refuse(refused.error());
+                case Outcome.Success ok ->
+                    call.ok(toResponse.apply(((MemberListResponse) ok.response()).getMembersList()));
+                case Outcome.Failure rejected -> call.reject(rejected.error());
             }
         };
     }

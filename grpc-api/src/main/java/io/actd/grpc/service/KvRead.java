@@ -27,7 +27,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
     /** The two kinds of request. */
     sealed interface Query {
         @Nullable
-        EtcdError permitted(AuthChecks checks);
+        EtcdError authorize(AuthChecks checks);
 
         boolean isLong(StateMachine state);
 
@@ -45,7 +45,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
     record Range(RangeRequest request) implements Query {
         @Override
-        public @Nullable EtcdError permitted(AuthChecks checks) {
+        public @Nullable EtcdError authorize(AuthChecks checks) {
             return checks.checkRead(request);
         }
 
@@ -77,7 +77,7 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
     record Txn(TxnRequest request) implements Query {
         @Override
-        public @Nullable EtcdError permitted(AuthChecks checks) {
+        public @Nullable EtcdError authorize(AuthChecks checks) {
             return checks.checkRead(request);
         }
 
@@ -104,23 +104,23 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
 
     @Override
     public void run() {
-        if (!query.isLong(member.state())) new StateRead(call, this::read, metrics::ranged).run();
-        else if (!access.refuses(call, query::permitted)) stream();
+        if (!query.isLong(member.state())) new StateRead(call, this::read, metrics::recordRange).run();
+        else if (!access.rejectIfDenied(call, query::authorize)) stream();
     }
 
     private void stream() {
-        var refusal = member.state().store().checkRevision(query.revision());
-        if (refusal == null) call.ok(query.emptyResponse(), this::open, member);
-        else call.refuse(refusal);
+        var error = member.state().store().checkRevision(query.revision());
+        if (error == null) call.ok(query.emptyResponse(), this::open, member);
+        else call.reject(error);
     }
 
     private Outcome read() {
-        return access.read(call.caller(), query::permitted, () -> query.read(member.state()));
+        return access.read(call.caller(), query::authorize, () -> query.read(member.state()));
     }
 
     /** Only opening is timed, because the rest depends on how fast the client reads. */
     private ResponseReader open() {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         boolean opened = false;
         try {
             var reader =
@@ -128,12 +128,12 @@ record KvRead(ReadApi member, AccessControl access, Query query, UnaryCall call,
             opened = true;
             return reader;
         } finally {
-            metrics.ranged(opened, System.nanoTime() - begun);
+            metrics.recordRange(opened, System.nanoTime() - startNanos);
         }
     }
 
     @Override
-    public void reject(EtcdError refusal) {
-        call.refuse(refusal);
+    public void reject(EtcdError error) {
+        call.reject(error);
     }
 }

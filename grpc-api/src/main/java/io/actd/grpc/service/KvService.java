@@ -69,10 +69,10 @@ public final class KvService implements KV {
     public CompletionStage<RangeResponse> range(RangeRequest request) {
         if (!request.getSerializable() && !learnerReads && member.isLearner())
             throw new RpcException(EtcdError.NOT_SUPPORTED_FOR_LEARNER); // spec M-14
-        RpcException.check(RequestChecks.check(request));
+        RpcException.throwIfError(RequestChecks.check(request));
         var call = UnaryCall.current();
         var read = new KvRead(member, access, new KvRead.Range(request), call, metrics);
-        if (request.getSerializable() && !access.isFromElsewhere(call.caller())) read.run(); // spec RG-2
+        if (request.getSerializable() && !access.isTokenAhead(call.caller())) read.run(); // spec RG-2
         else member.linearizableRead(read); // spec RG-1
         return call.response();
     }
@@ -88,15 +88,15 @@ public final class KvService implements KV {
     public CompletionStage<PutResponse> put(PutRequest request) {
         var call = UnaryCall.current();
         var command = proposer.command(call.caller()).setPut(request).build();
-        if (proposer.refusedForSpace(command, call)) return call.response();
-        RpcException.check(RequestChecks.check(request));
+        if (proposer.rejectIfNoSpace(command, call)) return call.response();
+        RpcException.throwIfError(RequestChecks.check(request));
         return propose(command, call);
     }
 
     @Override
     @Requires(CHECKED_LATER)
     public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-        RpcException.check(RequestChecks.check(request));
+        RpcException.throwIfError(RequestChecks.check(request));
         var call = UnaryCall.current();
         return propose(proposer.command(call.caller()).setDeleteRange(request).build(), call);
     }
@@ -107,14 +107,14 @@ public final class KvService implements KV {
         var call = UnaryCall.current();
         if (RequestChecks.isReadOnly(request)) return readOnlyTxn(request, call);
         var command = proposer.command(call.caller()).setTxn(request).build();
-        if (proposer.refusedForSpace(command, call)) return call.response();
-        RpcException.check(RequestChecks.check(request, maxTxnOps));
+        if (proposer.rejectIfNoSpace(command, call)) return call.response();
+        RpcException.throwIfError(RequestChecks.check(request, maxTxnOps));
         return propose(command, call);
     }
 
     /** Spec TX-17, TX-18. */
     private CompletionStage<TxnResponse> readOnlyTxn(TxnRequest request, UnaryCall call) {
-        RpcException.check(RequestChecks.check(request, maxTxnOps));
+        RpcException.throwIfError(RequestChecks.check(request, maxTxnOps));
         var read = new KvRead(member, access, new KvRead.Txn(request), call, metrics);
         if (RequestChecks.isSerializable(request)) read.run();
         else member.linearizableRead(read);
@@ -126,24 +126,24 @@ public final class KvService implements KV {
     public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
         var call = UnaryCall.current();
         var command = proposer.command(call.caller()).setCompaction(request).build();
-        if (request.getPhysical()) proposer.propose(command, call, outcome -> afterRemoval(outcome, call));
+        if (request.getPhysical()) proposer.propose(command, call, outcome -> completeAfterCompaction(outcome, call));
         else proposer.propose(command, call);
         return call.response();
     }
 
     /** Spec C-3: a physical compaction that fails with COMPACTED also waits, for the compactions queued before it. */
-    private void afterRemoval(Outcome outcome, UnaryCall call) {
+    private void completeAfterCompaction(Outcome outcome, UnaryCall call) {
         boolean waits =
                 switch (outcome) {
                     case Outcome.Success ok -> true;
-                    case Outcome.Failure refused -> refused.error() == EtcdError.COMPACTED;
+                    case Outcome.Failure rejected -> rejected.error() == EtcdError.COMPACTED;
                 };
         if (waits) member.afterCompaction(() -> call.complete(outcome));
         else call.complete(outcome);
     }
 
     private <R extends Message> CompletionStage<R> propose(InternalRaftRequest command, UnaryCall call) {
-        proposer.propose(command, call, call.writeReply(member, encoding));
+        proposer.propose(command, call, call.writeCallback(member, encoding));
         return call.response();
     }
 }

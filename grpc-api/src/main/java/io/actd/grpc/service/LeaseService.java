@@ -47,7 +47,7 @@ public final class LeaseService implements Lease {
     public CompletionStage<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
         var call = UnaryCall.current();
         var command = proposer.leaseGrant(request);
-        if (!proposer.refusedForSpace(command, call)) proposer.propose(command, call);
+        if (!proposer.rejectIfNoSpace(command, call)) proposer.propose(command, call);
         return call.response();
     }
 
@@ -69,7 +69,7 @@ public final class LeaseService implements Lease {
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseTimeToLiveResponse> leaseTimeToLive(LeaseTimeToLiveRequest request) {
         var call = UnaryCall.current();
-        if (access.refuses(
+        if (access.rejectIfDenied(
                 call,
                 checks -> request.getKeys() ? checks.checkLeaseRead(request.getID()) : checks.requireAuthenticated()))
             return call.response();
@@ -81,7 +81,7 @@ public final class LeaseService implements Lease {
     @Requires(CHECKED_LATER)
     public CompletionStage<LeaseLeasesResponse> leaseLeases(LeaseLeasesRequest request) {
         var call = UnaryCall.current();
-        if (!access.refuses(call, AuthChecks::checkAllLeasesRead)) leases.leases(call);
+        if (!access.rejectIfDenied(call, AuthChecks::checkAllLeasesRead)) leases.leases(call);
         return call.response();
     }
 }

@@ -15,14 +15,14 @@ record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implement
         try {
             then.run();
         } catch (RuntimeException e) {
-            call.broken(e);
+            call.fail(e);
         }
     }
 
     @Override
-    public void reject(EtcdError refusal) {
-        if (refusal != EtcdError.LEADER_CHANGED) {
-            call.refuse(refusal);
+    public void reject(EtcdError error) {
+        if (error != EtcdError.LEADER_CHANGED) {
+            call.reject(error);
             return;
         }
         member.linearizableRead(new ReadTask() {
@@ -32,8 +32,8 @@ record LinearizableRead(ReadApi member, UnaryCall call, Runnable then) implement
             }
 
             @Override
-            public void reject(EtcdError again) {
-                call.refuse(again);
+            public void reject(EtcdError retryError) {
+                call.reject(retryError);
             }
         });
     }

@@ -133,8 +133,8 @@ public final class MaintenanceService implements Maintenance {
             case ACTIVATE, DEACTIVATE ->
                 proposer.propose(proposer.command().setAlarm(request).build(), call);
             case UNRECOGNIZED -> {
-                if (!access.refuses(call, AuthChecks::requireRoot))
-                    call.refuse(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
+                if (!access.rejectIfDenied(call, AuthChecks::requireRoot))
+                    call.reject(EtcdError.INVALID_ALARM_ACTION); // spec MT-4
             }
         }
         return call.response();
@@ -153,7 +153,7 @@ public final class MaintenanceService implements Maintenance {
         var call = UnaryCall.current();
         member.blockingExecutor()
                 .execute(new StateRead(
-                        call, () -> member.state().hash(), (success, nanos) -> metrics.hashed(false, nanos)));
+                        call, () -> member.state().hash(), (success, nanos) -> metrics.recordHash(false, nanos)));
         return call.response();
     }
 
@@ -163,7 +163,9 @@ public final class MaintenanceService implements Maintenance {
         var call = UnaryCall.current();
         member.blockingExecutor()
                 .execute(new StateRead(
-                        call, () -> member.state().hashKv(request), (success, nanos) -> metrics.hashed(true, nanos)));
+                        call,
+                        () -> member.state().hashKv(request),
+                        (success, nanos) -> metrics.recordHash(true, nanos)));
         return call.response();
     }
 
@@ -190,7 +192,7 @@ public final class MaintenanceService implements Maintenance {
                     .log("finished defragmenting");
             call.ok(DefragmentResponse.getDefaultInstance());
         } catch (RuntimeException e) {
-            call.broken(e);
+            call.fail(e);
         } finally {
             defragmenting.set(false);
         }
@@ -200,7 +202,7 @@ public final class MaintenanceService implements Maintenance {
     @Requires(value = CHECKED_LATER, voter = false)
     public Source<SnapshotResponse, NotUsed> snapshot(SnapshotRequest request) {
         var caller = StreamCall.current().caller();
-        RpcException.check(access.refusal(caller, AuthChecks::requireRoot));
+        RpcException.throwIfError(access.authorize(caller, AuthChecks::requireRoot));
         return SnapshotStreams.of(member, caller.memory(MemoryBudgets.Budget.REPLIES, member.memory()));
     }
 
@@ -212,25 +214,25 @@ public final class MaintenanceService implements Maintenance {
         switch (request.getAction()) {
             case VALIDATE ->
                 member.linearizableRead(new LinearizableRead(member, call, () -> {
-                    var refusal = refusal(request.getVersion());
-                    if (refusal == null) downgradeAnswered(call);
-                    else call.refuse(refusal);
+                    var validateDowngrade = validateDowngrade(request.getVersion());
+                    if (validateDowngrade == null) sendDowngradeResponse(call);
+                    else call.reject(validateDowngrade);
                 }));
             case ENABLE ->
                 member.linearizableRead(new LinearizableRead(member, call, () -> {
-                    var refusal = refusal(request.getVersion());
-                    if (refusal == null)
+                    var validateDowngrade = validateDowngrade(request.getVersion());
+                    if (validateDowngrade == null)
                         setDowngrade(
                                 true, ServerVersion.parse(request.getVersion()).toEtcdVersion(), call);
-                    else call.refuse(refusal);
+                    else call.reject(validateDowngrade);
                 }));
             case CANCEL -> setDowngrade(false, "", call);
-            case UNRECOGNIZED -> call.refuse(EtcdError.UNKNOWN_METHOD);
+            case UNRECOGNIZED -> call.reject(EtcdError.UNKNOWN_METHOD);
         }
         return call.response();
     }
 
-    private @Nullable EtcdError refusal(String target) {
+    private @Nullable EtcdError validateDowngrade(String target) {
         if (!VERSION.matcher(target).matches()) return EtcdError.DOWNGRADE_FORMAT;
         var members = member.state().members();
         var cluster = members.version();
@@ -245,11 +247,11 @@ public final class MaintenanceService implements Maintenance {
         var info = DowngradeInfoSetRequest.newBuilder().setEnabled(enabled).setVer(version);
         proposer.propose(proposer.command().setDowngradeInfoSet(info).build(), call.caller(), outcome -> {
             if (outcome instanceof Outcome.Failure) call.complete(outcome);
-            else downgradeAnswered(call);
+            else sendDowngradeResponse(call);
         });
     }
 
-    private void downgradeAnswered(UnaryCall call) {
+    private void sendDowngradeResponse(UnaryCall call) {
         var version = member.state().members().version();
         call.ok(DowngradeResponse.newBuilder()
                 .setHeader(member.header(member.state().store().revision()))
@@ -263,7 +265,7 @@ public final class MaintenanceService implements Maintenance {
     public CompletionStage<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
         var call = UnaryCall.current();
         if (member.status().isLeader()) membership.transferLeadership(request.getTargetID(), call);
-        else call.refuse(EtcdError.NOT_LEADER);
+        else call.reject(EtcdError.NOT_LEADER);
         return call.response();
     }
 }

@@ -19,7 +19,7 @@ final class PeerUrls {
     }
 
     /** Returns the URLs trimmed and sorted; empty if there are none, or if one is invalid (spec M-3). */
-    static List<String> normal(List<String> given) {
+    static List<String> normalize(List<String> given) {
         var urls = given.stream().map(String::strip).sorted().toList();
         return urls.stream().allMatch(url -> VALID.matcher(url).matches()) ? urls : List.of();
     }

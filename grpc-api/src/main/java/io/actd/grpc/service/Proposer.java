@@ -48,29 +48,29 @@ public final class Proposer {
      * the command.
      */
     InternalRaftRequest.Builder command(Caller caller) {
-        var who = access.who(caller);
-        return command(who == null ? AuthInfo.ANONYMOUS : who);
+        var authInfo = access.authenticate(caller);
+        return command(authInfo == null ? AuthInfo.ANONYMOUS : authInfo);
     }
 
-    private InternalRaftRequest.Builder command(AuthInfo who) {
-        return InternalRaftRequest.newBuilder().setHeader(headerFor(who).setID(proposals.nextRequestId()));
+    private InternalRaftRequest.Builder command(AuthInfo authInfo) {
+        return InternalRaftRequest.newBuilder().setHeader(headerFor(authInfo).setID(proposals.nextRequestId()));
     }
 
-    private static RequestHeader.Builder headerFor(AuthInfo who) {
-        return RequestHeader.newBuilder().setUsername(who.user()).setAuthRevision(who.authRevision());
+    private static RequestHeader.Builder headerFor(AuthInfo authInfo) {
+        return RequestHeader.newBuilder().setUsername(authInfo.user()).setAuthRevision(authInfo.authRevision());
     }
 
     /** Returns a command that grants a lease. A server-chosen lease id is positive (spec L-1). */
     public InternalRaftRequest leaseGrant(LeaseGrantRequest request) {
         var complete = request.toBuilder()
-                .setID(request.getID() == 0 ? freshLeaseId() : request.getID())
+                .setID(request.getID() == 0 ? newLeaseId() : request.getID())
                 .setTTL(Math.max(member.state().minLeaseTtlSeconds(), request.getTTL()));
         return command().setLeaseGrant(complete).build();
     }
 
-    private long freshLeaseId() {
+    private long newLeaseId() {
         long id = proposals.nextRequestId() & Long.MAX_VALUE;
-        return id == 0 ? freshLeaseId() : id;
+        return id == 0 ? newLeaseId() : id;
     }
 
     /**
@@ -79,14 +79,14 @@ public final class Proposer {
      * rejected when applied (spec MT-7), and would use up the space that is left for the logs. A lagging member keeps
      * rejecting them until it has applied the deactivation of the alarm.
      */
-    public void propose(InternalRaftRequest request, Caller caller, ResponseCallback reply) {
+    public void propose(InternalRaftRequest request, Caller caller, ResponseCallback callback) {
         if (!member.state().auth().enabled() || request.getHeader().getAuthRevision() != 0) {
-            propose(request, reply);
+            propose(request, callback);
             return;
         }
-        access.identify(caller, reply, who -> {
-            var header = headerFor(who).setID(request.getHeader().getID());
-            propose(request.toBuilder().setHeader(header).build(), reply);
+        access.identify(caller, callback, authInfo -> {
+            var header = headerFor(authInfo).setID(request.getHeader().getID());
+            propose(request.toBuilder().setHeader(header).build(), callback);
         });
     }
 
@@ -95,52 +95,53 @@ public final class Proposer {
         propose(request, call, call);
     }
 
-    /** Proposes the command on behalf of the call, and passes its outcome to {@code reply}. */
-    void propose(InternalRaftRequest request, UnaryCall call, ResponseCallback reply) {
-        call.proposed(request.getHeader().getID());
-        propose(request, call.caller(), reply);
+    /** Proposes the command on behalf of the call, and passes its outcome to {@code callback}. */
+    void propose(InternalRaftRequest request, UnaryCall call, ResponseCallback callback) {
+        call.onProposed(request.getHeader().getID());
+        propose(request, call.caller(), callback);
     }
 
-    private void propose(InternalRaftRequest request, ResponseCallback reply) {
+    private void propose(InternalRaftRequest request, ResponseCallback callback) {
         var command = Command.of(request);
-        if (command.bytes().length > maxRequestBytes) reply.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
-        else if (member.state().isBlockedByNoSpaceAlarm(request)) reply.complete(Outcome.failure(EtcdError.NO_SPACE));
-        else propose(command, HeapCost.of(request), reply);
+        if (command.bytes().length > maxRequestBytes) callback.complete(Outcome.failure(EtcdError.REQUEST_TOO_LARGE));
+        else if (member.state().isBlockedByNoSpaceAlarm(request))
+            callback.complete(Outcome.failure(EtcdError.NO_SPACE));
+        else propose(command, HeapCost.of(request), callback);
     }
 
-    private void propose(Command command, HeapCost cost, ResponseCallback reply) {
+    private void propose(Command command, HeapCost cost, ResponseCallback callback) {
         if (cost.bytes() == 0) {
-            proposals.propose(command, reply);
+            proposals.propose(command, callback);
             return;
         }
-        var refusal = limits.reserve(cost);
-        if (refusal != null) {
-            reply.complete(Outcome.failure(refusal));
+        var error = limits.reserve(cost);
+        if (error != null) {
+            callback.complete(Outcome.failure(error));
             return;
         }
-        proposals.propose(command, reply.precededBy(() -> limits.release(cost)));
+        proposals.propose(command, callback.precededBy(() -> limits.release(cost)));
     }
 
     /**
-     * Rejects the request and returns true if it exceeds the quota or the heap limit. {@code reply} receives the error
+     * Rejects the request and returns true if it exceeds the quota or the heap limit. {@code callback} receives the error
      * only after the member has raised its NOSPACE alarm, so that a client that sees the error also finds the alarm
      * (spec MT-6).
      */
-    public boolean refusedForSpace(InternalRaftRequest request, ResponseCallback reply) {
+    public boolean rejectIfNoSpace(InternalRaftRequest request, ResponseCallback callback) {
         boolean heapFull = !limits.fits(HeapCost.of(request));
-        var refusal = heapFull ? EtcdError.NO_SPACE : member.state().checkQuota(request);
-        if (refusal == null) return false;
-        var outcome = Outcome.failure(refusal);
+        var error = heapFull ? EtcdError.NO_SPACE : member.state().checkQuota(request);
+        if (error == null) return false;
+        var outcome = Outcome.failure(error);
         boolean alarmMissing =
-                refusal == EtcdError.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
+                error == EtcdError.NO_SPACE && !member.state().alarms().any(AlarmType.NOSPACE);
         if (alarmMissing && raisingAlarm.compareAndSet(false, true)) {
             if (heapFull) NoSpaceAlarm.logHeapFull(member);
             proposals.propose(NoSpaceAlarm.of(member, proposals), raised -> {
                 raisingAlarm.set(false);
-                reply.complete(outcome);
+                callback.complete(outcome);
             });
         } else {
-            reply.complete(outcome);
+            callback.complete(outcome);
         }
         return true;
     }

@@ -12,8 +12,8 @@ record ReplicatedRead(ReadApi member, ReadTask read) implements ReadTask {
     }
 
     @Override
-    public void reject(EtcdError refusal) {
-        boolean waited = refusal == EtcdError.TIMEOUT && !member.status().hasLeader();
-        read.reject(waited ? EtcdError.DEADLINE_EXCEEDED : refusal);
+    public void reject(EtcdError error) {
+        boolean waited = error == EtcdError.TIMEOUT && !member.status().hasLeader();
+        read.reject(waited ? EtcdError.DEADLINE_EXCEEDED : error);
     }
 }

@@ -9,12 +9,13 @@ import java.util.function.Supplier;
 /**
  * A read of the applied state whose outcome completes a call.
  *
- * @param timed receives the duration of the read
+ * @param latencyRecorder receives the duration of the read
  */
-record StateRead(UnaryCall call, Supplier<Outcome> read, Timed timed) implements ReadTask, Runnable {
+record StateRead(UnaryCall call, Supplier<Outcome> read, LatencyRecorder latencyRecorder)
+        implements ReadTask, Runnable {
     /** Receives the time that a read took. */
-    interface Timed {
-        void took(boolean success, long nanos);
+    interface LatencyRecorder {
+        void record(boolean success, long nanos);
     }
 
     /** A read whose time is not measured. */
@@ -25,17 +26,17 @@ record StateRead(UnaryCall call, Supplier<Outcome> read, Timed timed) implements
     @Override
     public void run() {
         try {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             var outcome = read.get();
-            timed.took(outcome instanceof Outcome.Success, System.nanoTime() - begun);
+            latencyRecorder.record(outcome instanceof Outcome.Success, System.nanoTime() - startNanos);
             call.complete(outcome);
         } catch (RuntimeException e) {
-            call.broken(e);
+            call.fail(e);
         }
     }
 
     @Override
-    public void reject(EtcdError refusal) {
-        call.refuse(refusal);
+    public void reject(EtcdError error) {
+        call.reject(error);
     }
 }

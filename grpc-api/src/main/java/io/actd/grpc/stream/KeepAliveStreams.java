@@ -32,10 +32,10 @@ public final class KeepAliveStreams {
     }
 
     /** Completes with the request once this member can validate the caller's token. */
-    private <Q> CompletionStage<Q> onceKnown(Caller caller, Q request) {
+    private <Q> CompletionStage<Q> afterTokenApplied(Caller caller, Q request) {
         var known = new CompletableFuture<Q>();
-        access.onceKnown(
-                caller, () -> known.complete(request), why -> known.completeExceptionally(new RpcException(why)));
+        access.afterTokenApplied(
+                caller, () -> known.complete(request), error -> known.completeExceptionally(new RpcException(error)));
         return known;
     }
 
@@ -50,7 +50,8 @@ public final class KeepAliveStreams {
                             // Not when the stream starts: Pekko logs a failure there as an error, which is slow.
                             if (!stream.memory().growTo(OpenCallBudget.STREAM_BYTES))
                                 throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-                            var response = onceKnown(caller, request.getID()).thenCompose(id -> renewed(id, caller));
+                            var response =
+                                    afterTokenApplied(caller, request.getID()).thenCompose(id -> renew(id, caller));
                             return Pair.create(new KeepAliveStream(stream.memory(), response), response);
                         },
                         stream -> {
@@ -64,16 +65,16 @@ public final class KeepAliveStreams {
 
     private record KeepAliveStream(OpenCallBudget.Reservation memory, CompletionStage<?> lastResponse) {}
 
-    private CompletionStage<LeaseKeepAliveResponse> renewed(long leaseId, Caller caller) {
-        var refusal = access.refusal(caller, checks -> checks.checkLeaseWrite(leaseId));
-        if (refusal != null) return CompletableFuture.failedFuture(new RpcException(refusal));
-        var answer = new CompletableFuture<LeaseKeepAliveResponse>();
+    private CompletionStage<LeaseKeepAliveResponse> renew(long leaseId, Caller caller) {
+        var error = access.authorize(caller, checks -> checks.checkLeaseWrite(leaseId));
+        if (error != null) return CompletableFuture.failedFuture(new RpcException(error));
+        var response = new CompletableFuture<LeaseKeepAliveResponse>();
         leases.keepAlive(leaseId, outcome -> {
             switch (outcome) {
-                case Outcome.Success ok -> answer.complete((LeaseKeepAliveResponse) ok.response());
-                case Outcome.Failure refused -> answer.completeExceptionally(new RpcException(refused.error()));
+                case Outcome.Success ok -> response.complete((LeaseKeepAliveResponse) ok.response());
+                case Outcome.Failure rejected -> response.completeExceptionally(new RpcException(rejected.error()));
             }
         });
-        return answer;
+        return response;
     }
 }

@@ -83,7 +83,7 @@ final class RangePages {
                 .setRevision(revision);
         return switch (state.range(page.build())) {
             case Outcome.Success ok -> (RangeResponse) ok.response();
-            case Outcome.Failure refused -> throw new RpcException(refused.error());
+            case Outcome.Failure rejected -> throw new RpcException(rejected.error());
         };
     }
 

@@ -33,37 +33,37 @@ public final class RangeStreams {
 
     /** Returns the range in pages, which are read from the store as fast as the client consumes them. */
     public Source<RangeStreamResponse, NotUsed> open(RangeRequest request, Caller caller) {
-        var refusal = streamRefusal(request);
+        var refusal = validate(request);
         if (refusal != null) return Source.failed(new RpcException(refusal));
         var memory = caller.memory(MemoryBudgets.Budget.CALLS, member.memory()).reserve();
         if (!memory.tryResize(request.getSerializedSize()))
             return Source.failed(new RpcException(EtcdError.TOO_MANY_REQUESTS));
-        var fresh = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();
+        var ready = new CompletableFuture<Source<RangeStreamResponse, NotUsed>>();
         var read = new ReadTask() {
             @Override
             public void run() {
-                fresh.complete(pages(request, caller));
+                ready.complete(pages(request, caller));
             }
 
             @Override
-            public void reject(EtcdError why) {
-                fresh.completeExceptionally(new RpcException(why));
+            public void reject(EtcdError error) {
+                ready.completeExceptionally(new RpcException(error));
             }
         };
-        if (request.getSerializable() && !access.isFromElsewhere(caller)) read.run();
+        if (request.getSerializable() && !access.isTokenAhead(caller)) read.run();
         else member.linearizableRead(read);
-        return Source.completionStageSource(fresh).watchTermination((ignored, terminated) -> {
+        return Source.completionStageSource(ready).watchTermination((ignored, terminated) -> {
             // A cancelled stream still waits for its read index.
-            CompletableFuture.allOf(fresh, terminated.toCompletableFuture())
+            CompletableFuture.allOf(ready, terminated.toCompletableFuture())
                     .whenComplete((done, failure) -> memory.close());
             return NotUsed.getInstance();
         });
     }
 
     /** Spec RS-2: the checks of Range come first. */
-    private static @Nullable EtcdError streamRefusal(RangeRequest request) {
-        var refusal = RequestChecks.check(request);
-        if (refusal != null) return refusal;
+    private static @Nullable EtcdError validate(RangeRequest request) {
+        var error = RequestChecks.check(request);
+        if (error != null) return error;
         boolean byKey = request.getSortTarget() == RangeRequest.SortTarget.KEY;
         boolean inOrder =
                 switch (request.getSortOrder()) {
@@ -81,18 +81,18 @@ public final class RangeStreams {
 
     private Source<RangeStreamResponse, NotUsed> pages(RangeRequest request, Caller caller) {
         var state = member.state();
-        var refusal = access.refusal(caller, checks -> checks.checkRead(request));
-        if (refusal != null) return Source.failed(new RpcException(refusal));
-        var lists = member.listExecutor();
+        var error = access.authorize(caller, checks -> checks.checkRead(request));
+        if (error != null) return Source.failed(new RpcException(error));
+        var executor = member.listExecutor();
         // Pages come in key order; a sort target without an order would sort within each page.
         var byKey = request.toBuilder().clearSortOrder().clearSortTarget().build();
-        var replies = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
+        var responseMemory = caller.memory(MemoryBudgets.Budget.REPLIES, member.memory());
         return IncrementalResponse.of(
                         () -> {
-                            var pages = new RangePages(state, byKey, replies, maxRequestBytes);
-                            return new IncrementalResponse.Parts<>(pages::next, pages::close);
+                            var pages = new RangePages(state, byKey, responseMemory, maxRequestBytes);
+                            return new IncrementalResponse.PartReader<>(pages::next, pages::close);
                         },
-                        lists)
+                        executor)
                 .map(chunk ->
                         RangeStreamResponse.newBuilder().setRangeResponse(chunk).build());
     }

@@ -26,38 +26,38 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 public final class SnapshotStreams {
     /** Chunks read per task, to limit thread handoffs. */
-    private static final int PARTS = 8;
+    private static final int CHUNKS_PER_TASK = 8;
 
     /** Covers the chunks, their messages, and the page of records that is being written. */
-    private static final long HELD_BYTES = 1 << 20;
+    private static final long RESERVED_BYTES = 1 << 20;
 
     /**
      * How long a client may read nothing before the call fails, because the store must retain old records meanwhile.
      */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /** Closes the snapshots of calls that the HTTP layer abandons when their connection closes. */
-    private static final Cleaner FORGOTTEN = Cleaner.create();
+    private static final Cleaner CLEANER = Cleaner.create();
 
     /** A snapshot that is being sent. */
-    private static final class Sending {
-        private final BoltSnapshot image;
+    private static final class SnapshotTransfer {
+        private final BoltSnapshot snapshot;
         private final String version;
         private final Cleaner.Cleanable held;
 
-        private Sending(BoltSnapshot image, String version, MemoryBudgets.Share memory) {
-            this.image = image;
+        private SnapshotTransfer(BoltSnapshot snapshot, String version, MemoryBudgets.Share memory) {
+            this.snapshot = snapshot;
             this.version = version;
-            this.held = FORGOTTEN.register(this, () -> {
-                image.close();
-                memory.release(HELD_BYTES);
+            this.held = CLEANER.register(this, () -> {
+                snapshot.close();
+                memory.release(RESERVED_BYTES);
             });
         }
 
         private Optional<List<SnapshotResponse>> next() {
             var messages = new ArrayList<SnapshotResponse>();
-            while (messages.size() < PARTS) {
-                var part = image.next();
+            while (messages.size() < CHUNKS_PER_TASK) {
+                var part = snapshot.next();
                 if (part == null) break;
                 messages.add(SnapshotResponse.newBuilder()
                         .setRemainingBytes(part.remainingBytes())
@@ -88,23 +88,23 @@ public final class SnapshotStreams {
                             member.afterFlush(() -> flushed.complete(Done.getInstance()));
                             return flushed.thenApplyAsync(done -> open(member, memory), reads);
                         },
-                        sending -> CompletableFuture.supplyAsync(sending::next, reads),
-                        sending -> sending.close(reads))
+                        transfer -> CompletableFuture.supplyAsync(transfer::next, reads),
+                        transfer -> transfer.close(reads))
                 .mapConcat(messages -> messages)
-                .backpressureTimeout(PATIENCE)
+                .backpressureTimeout(STALL_TIMEOUT)
                 .mapError(BackpressureTimeoutException.class, e -> new RpcException(EtcdError.DEADLINE_EXCEEDED));
     }
 
-    private static Sending open(ReadApi member, MemoryBudgets.Share memory) {
-        if (!memory.tryAcquire(HELD_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
-        BoltSnapshot image = null;
+    private static SnapshotTransfer open(ReadApi member, MemoryBudgets.Share memory) {
+        if (!memory.tryAcquire(RESERVED_BYTES)) throw new RpcException(EtcdError.TOO_MANY_REQUESTS);
+        BoltSnapshot snapshot = null;
         try {
-            image = BoltSnapshot.of(member.state());
+            snapshot = BoltSnapshot.of(member.state());
             var version = member.state().members().storageVersion();
-            return new Sending(image, version == null ? "" : version, memory);
+            return new SnapshotTransfer(snapshot, version == null ? "" : version, memory);
         } catch (RuntimeException e) {
-            if (image != null) image.close();
-            memory.release(HELD_BYTES);
+            if (snapshot != null) snapshot.close();
+            memory.release(RESERVED_BYTES);
             throw e;
         }
     }

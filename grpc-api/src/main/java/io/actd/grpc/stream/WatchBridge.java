@@ -54,17 +54,17 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
     private static final long WATCH_BYTES = 640;
 
     /** What all streams of a member use. */
-    record Shared(WatchApi watches, AccessControl access, WatchBudget budget, ClientLimits limits) {}
+    record Dependencies(WatchApi watches, AccessControl access, WatchBudget budget, ClientLimits limits) {}
 
     private final Inlet<WatchRequest> in = Inlet.create("WatchBridge.in");
     private final Outlet<WatchResponse> out = Outlet.create("WatchBridge.out");
     private final FlowShape<WatchRequest, WatchResponse> shape = FlowShape.of(in, out);
-    private final Shared shared;
+    private final Dependencies dependencies;
     private final Caller caller;
     private final Function<StoredResponse, WatchResponse> fromStore;
 
-    WatchBridge(Shared shared, Caller caller, Function<StoredResponse, WatchResponse> fromStore) {
-        this.shared = shared;
+    WatchBridge(Dependencies dependencies, Caller caller, Function<StoredResponse, WatchResponse> fromStore) {
+        this.dependencies = dependencies;
         this.caller = caller;
         this.fromStore = fromStore;
     }
@@ -113,14 +113,14 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         private final AsyncCallback<ActorRef<WatchStream.Command>> onOpened = createAsyncCallback(this::opened);
         private final AsyncCallback<Throwable> onFailed = createAsyncCallback(this::failStage);
         private final AsyncCallback<Queue<WatchResponse>> onBatch = createAsyncCallback(this::startBatch);
-        private final AsyncCallback<WatchStream.Request> onKnown = createAsyncCallback(this::deliver);
+        private final AsyncCallback<WatchStream.Request> onAuthenticated = createAsyncCallback(this::deliver);
         private final AsyncCallback<Logic> onAccepted = createAsyncCallback(Logic::accepted);
-        private final WatchBudget.Account account = shared.budget().open(caller.connection());
+        private final WatchBudget.Account account = dependencies.budget().open(caller.connection());
 
         private @Nullable ActorRef<WatchStream.Command> stream;
         private int unacknowledged;
         /** True while a request waits until this member can validate the caller's token. */
-        private boolean identifying;
+        private boolean authenticating;
         /** The rest of the batch; null between batches. */
         private @Nullable Queue<WatchResponse> batch;
 
@@ -156,7 +156,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
                 if (failure == null) onOpened.invoke(ref);
                 else onFailed.invoke(failure);
             });
-            shared.watches().watchHub().tell(new WatchHub.Open(this, opened));
+            dependencies.watches().watchHub().tell(new WatchHub.Open(this, opened));
         }
 
         @Override
@@ -184,12 +184,12 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         @Override
         public @Nullable EtcdError authorize(RangeRequest range) {
-            return shared.access().refusal(caller, checks -> checks.check(range));
+            return dependencies.access().authorize(caller, checks -> checks.check(range));
         }
 
         @Override
-        public void fail(EtcdError refusal) {
-            onFailed.invoke(new RpcException(refusal));
+        public void fail(EtcdError error) {
+            onFailed.invoke(new RpcException(error));
         }
 
         private void acknowledge() {
@@ -205,7 +205,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
 
         private boolean take(long bytes) {
             if (account.tryTake(bytes)) return true;
-            shared.limits().met(Limit.WATCHES, caller.address());
+            dependencies.limits().onExceeded(Limit.WATCHES, caller.address());
             return false;
         }
 
@@ -216,13 +216,13 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
                             create.getKey().size() + create.getRangeEnd().size()));
             var request = new WatchStream.Request(
                     overLimit ? WatchRequest.getDefaultInstance() : received, overLimit, this::acknowledge);
-            identifying = true;
-            shared.access().onceKnown(caller, () -> onKnown.invoke(request), this::fail);
+            authenticating = true;
+            dependencies.access().afterTokenApplied(caller, () -> onAuthenticated.invoke(request), this::fail);
         }
 
         private void deliver(WatchStream.Request request) {
             if (stream == null) return; // nothing is pulled before the stream actor exists
-            identifying = false;
+            authenticating = false;
             unacknowledged++;
             stream.tell(request);
             requestMore();
@@ -234,7 +234,7 @@ final class WatchBridge extends GraphStage<FlowShape<WatchRequest, WatchResponse
         }
 
         private void requestMore() {
-            if (!identifying && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
+            if (!authenticating && unacknowledged < MAX_UNACKNOWLEDGED && !isClosed(in) && !hasBeenPulled(in)) pull(in);
         }
 
         private void startBatch(Queue<WatchResponse> responses) {

@@ -11,7 +11,7 @@ import java.util.Map;
  * last eighth is reserved for connections that hold little.
  */
 final class WatchBudget {
-    private static final long LITTLE_BYTES = 64 << 10;
+    private static final long SMALL_CONNECTION_BYTES = 64 << 10;
 
     private final MemoryBudgets.Share memory;
     private final Map<Object, Long> heldByConnection = new HashMap<>();
@@ -34,7 +34,7 @@ final class WatchBudget {
         boolean tryTake(long bytes) {
             synchronized (WatchBudget.this) {
                 long held = heldByConnection.getOrDefault(connection, 0L) + bytes;
-                long reserved = held > LITTLE_BYTES ? memory.limitBytes() / 8 : 0;
+                long reserved = held > SMALL_CONNECTION_BYTES ? memory.limitBytes() / 8 : 0;
                 long free = memory.limitBytes() - reserved - memory.usedBytes() - bytes;
                 if (closed || held > 2 * free) return false;
                 add(bytes);

@@ -91,27 +91,27 @@ final class WatchEncoder {
 
         /** Returns null if the chunk has no event, in which case it is skipped. The last chunk always has one. */
         private byte @Nullable [] read() {
-            StoredResponse.Chunk slice;
+            StoredResponse.Chunk chunk;
             try {
-                slice = response.read(position, PART_BYTES);
+                chunk = response.read(position, PART_BYTES);
             } catch (ReadCompactedException | BackendClosedException e) {
                 throw new RpcException(EtcdError.WATCH_INTERRUPTED);
             }
-            nextPosition = slice.next();
-            if (slice.events().isEmpty()) {
+            nextPosition = chunk.next();
+            if (chunk.events().isEmpty()) {
                 position = nextPosition;
                 return null;
             }
-            byte[] bytes = encode(slice);
+            byte[] bytes = encode(chunk);
             encoded = new SoftReference<>(bytes);
             return bytes;
         }
 
-        private byte[] encode(StoredResponse.Chunk slice) {
-            var first = slice.events().getFirst();
-            if (first.getSerializedSize() <= PART_BYTES) return encoding.events(slice.events());
-            var id = new EventId(encoding, first.getKv().getModRevision(), slice.sub(), first.hasPrevKv());
-            return largeEvents.get(id, same -> encoding.events(slice.events()));
+        private byte[] encode(StoredResponse.Chunk chunk) {
+            var first = chunk.events().getFirst();
+            if (first.getSerializedSize() <= PART_BYTES) return encoding.events(chunk.events());
+            var id = new EventId(encoding, first.getKv().getModRevision(), chunk.sub(), first.hasPrevKv());
+            return largeEvents.get(id, same -> encoding.events(chunk.events()));
         }
     }
 }

@@ -19,14 +19,14 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** {@code etcdserverpb.Watch}: opens watch streams within the memory limit for watches. Thread-safe. */
 public final class WatchService implements Watch {
-    private final WatchBridge.Shared shared;
+    private final WatchBridge.Dependencies dependencies;
     private final WatchEncoder encoder;
 
     /** @param reads runs the reads of large responses */
     public WatchService(
             WatchApi watches, AccessControl access, MemoryBudgets memory, ClientLimits limits, Executor reads) {
         var budget = new WatchBudget(memory.of(MemoryBudgets.Budget.WATCHERS));
-        this.shared = new WatchBridge.Shared(watches, access, budget, limits);
+        this.dependencies = new WatchBridge.Dependencies(watches, access, budget, limits);
         this.encoder = new WatchEncoder(reads);
     }
 
@@ -35,7 +35,7 @@ public final class WatchService implements Watch {
     public Source<WatchResponse, NotUsed> watch(Source<WatchRequest, NotUsed> requests) {
         var call = StreamCall.current();
         return requests.via(
-                new WatchBridge(shared, call.caller(), stored -> call.attach(stored.head(), encoder.of(stored))));
+                new WatchBridge(dependencies, call.caller(), stored -> call.attach(stored.head(), encoder.of(stored))));
     }
 
     /**
@@ -43,6 +43,6 @@ public final class WatchService implements Watch {
      * filter NODELETE: the puts of one revision are no larger than a request.
      */
     public Source<WatchResponse, NotUsed> watch(WatchRequest create, Caller caller) {
-        return Source.single(create).via(new WatchBridge(shared, caller, StoredResponse::readAll));
+        return Source.single(create).via(new WatchBridge(dependencies, caller, StoredResponse::readAll));
     }
 }

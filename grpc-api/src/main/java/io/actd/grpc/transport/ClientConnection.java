@@ -75,7 +75,7 @@ final class ClientConnection extends ChannelDuplexHandler {
     }
 
     void onHandshakeFailure(Throwable cause) {
-        port.limits.handshakeFailed(client, cause);
+        port.limits.onHandshakeFailure(client, cause);
     }
 
     /** A decoder has produced a message, so it no longer buffers the bytes of earlier reads. */
@@ -159,12 +159,12 @@ final class ClientConnection extends ChannelDuplexHandler {
         return channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    void exceeded(Limit limit) {
-        port.limits.met(limit, client);
+    void reportExceeded(Limit limit) {
+        port.limits.onExceeded(limit, client);
     }
 
     void abort(Limit limit) {
-        exceeded(limit);
+        reportExceeded(limit);
         abort();
     }
 

@@ -136,11 +136,11 @@ public final class ClientPort {
 
     private void serve(Channel channel) {
         if (channel.remoteAddress() instanceof InetSocketAddress client) {
-            if (!limits.enters(client)) {
+            if (!limits.tryAddConnection(client)) {
                 channel.close();
                 return;
             }
-            channel.closeFuture().addListener(done -> limits.left(client));
+            channel.closeFuture().addListener(done -> limits.removeConnection(client));
         }
         connections.add(channel);
         var connection = new ClientConnection(this, channel);

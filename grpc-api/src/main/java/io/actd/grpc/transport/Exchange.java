@@ -133,7 +133,7 @@ abstract class Exchange {
         var request = head;
         if (request == null) return false;
         head = null;
-        if (!body.isComplete() && !takeStreamMemory()) {
+        if (!body.isComplete() && !tryReserveStreamMemory()) {
             body.discard();
             respond(GrpcResponses.failed(GrpcStatus.of(EtcdError.TOO_MANY_REQUESTS))
                     .withStatus(request.isGrpc() ? 200 : 429));
@@ -158,7 +158,7 @@ abstract class Exchange {
         }
     }
 
-    final boolean takeStreamMemory() {
+    final boolean tryReserveStreamMemory() {
         if (!streaming && tryTake(STREAM_BYTES)) {
             streaming = true;
             headBytes += STREAM_BYTES;
@@ -168,7 +168,7 @@ abstract class Exchange {
 
     final void reject(RequestHead.RejectedException reason) {
         head = null;
-        connection.exceeded(Limit.METADATA);
+        connection.reportExceeded(Limit.METADATA);
         body.discard();
         respond(reason.response);
     }
@@ -197,7 +197,7 @@ abstract class Exchange {
             finish(writeEnd(trailers));
             if (held.isPresent()) countIfStalled(written, strict.data().length());
             else count(written, strict.data().length());
-        } else if (!takeStreamMemory()) {
+        } else if (!tryReserveStreamMemory()) {
             discard(response);
             reset();
         } else {
@@ -256,7 +256,7 @@ abstract class Exchange {
     private static ByteBuf wrap(ByteString bytes) {
         if (bytes.isCompact()) return Unpooled.wrappedBuffer(bytes.toArrayUnsafe());
         // A chunk in several pieces is copied only if it is small.
-        if (bytes.length() <= BufferedResponse.LEAST_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
+        if (bytes.length() <= BufferedResponse.THRESHOLD_BYTES) return Unpooled.wrappedBuffer(bytes.toArray());
         return Unpooled.wrappedBuffer(
                 StreamSupport.stream(bytes.getByteBuffers().spliterator(), false)
                         .toArray(ByteBuffer[]::new));
@@ -307,7 +307,7 @@ abstract class Exchange {
 
     private boolean tryTake(int bytes) {
         if (connection.memory.tryAcquire(bytes)) return true;
-        connection.exceeded(Limit.MEMORY);
+        connection.reportExceeded(Limit.MEMORY);
         return false;
     }
 

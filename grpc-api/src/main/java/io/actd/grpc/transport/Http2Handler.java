@@ -250,7 +250,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
 
     private Http2Exception flood() {
-        client.exceeded(Limit.FRAMES);
+        client.reportExceeded(Limit.FRAMES);
         return Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many frames without a request");
     }
 
@@ -355,7 +355,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         /** False if the stream was reset. */
         boolean open(Http2Headers headers) {
             if (Math.max(connection().numActiveStreams() - 1, unhandled - MAX_CANCELLED) >= settings.maxStreams()) {
-                client.exceeded(Limit.CALLS);
+                client.reportExceeded(Limit.CALLS);
                 reset(REFUSED_STREAM);
             } else if (headers instanceof InvalidHeaders invalid && invalid.tooLarge) {
                 reject(RequestHead.tooLarge());
@@ -363,7 +363,7 @@ final class Http2Handler extends Http2ConnectionHandler {
                     || headers.scheme() == null
                     || headers.path() == null
                     || headers.status() != null) {
-                client.exceeded(Limit.METADATA);
+                client.reportExceeded(Limit.METADATA);
                 reset(PROTOCOL_ERROR);
             } else if (!open(new RequestHead(
                     headers.method().toString(), headers.path().toString(), headers.authority(), headers))) {
@@ -375,7 +375,7 @@ final class Http2Handler extends Http2ConnectionHandler {
         void receive(ByteBuf data, boolean last) {
             boolean first = isNew() && body.unreadBytes() == 0;
             if (!body.add(data, last)) {
-                client.exceeded(Limit.MEMORY);
+                client.reportExceeded(Limit.MEMORY);
                 reset(ENHANCE_YOUR_CALM);
             } else if (last) {
                 dispatch();

@@ -79,7 +79,7 @@ final class RequestBody {
             demand = next;
             deliver();
         });
-        return open ? next : CompletableFuture.failedFuture(new RpcException(GrpcStatus.CLIENT_LEFT));
+        return open ? next : CompletableFuture.failedFuture(new RpcException(GrpcStatus.CONTEXT_CANCELED));
     }
 
     private CompletionStage<Done> cancel() {
@@ -94,7 +94,7 @@ final class RequestBody {
         var next = demand;
         if (next == null || (unread.bytes().isEmpty() && !complete && !discarding)) return;
         demand = null;
-        if (discarding) next.completeExceptionally(new RpcException(GrpcStatus.CLIENT_LEFT));
+        if (discarding) next.completeExceptionally(new RpcException(GrpcStatus.CONTEXT_CANCELED));
         else next.complete(unread.bytes().isEmpty() ? Optional.empty() : Optional.of(take()));
     }
 

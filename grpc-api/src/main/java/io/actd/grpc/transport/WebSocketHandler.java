@@ -110,7 +110,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<WebSocketFrame>
     }
 
     private void run(Graph<FlowShape<Message, Message>, ?> flow) {
-        if (!exchange.takeStreamMemory()) {
+        if (!exchange.tryReserveStreamMemory()) {
             connection.abort();
             return;
         }

@@ -21,8 +21,8 @@ class GrpcTimeoutTest {
         "5,-1",
         "-1S,-1"
     })
-    void timeouts(String text, long nanos) { // spec wire.md §8.5
-        assertEquals(nanos, Metadata.nanos(text));
+    void timeoutHeader_isParsedToNanos(String text, long nanos) { // spec wire.md §8.5
+        assertEquals(nanos, Metadata.parseTimeoutNanos(text));
     }
 
     /** Pekko's timers reject 249 days, which would fail the call. */
@@ -30,7 +30,7 @@ class GrpcTimeoutTest {
     void longestTimeout_fitsATimer() {
         var metadata = new Metadata();
         assertTrue(metadata.addTimeout("99999999H"));
-        long days = metadata.caller(HttpRequest.create()).patience().toDays();
+        long days = metadata.caller(HttpRequest.create()).remainingTime().toDays();
         assertTrue(days > 90 && days < 248, days + " days");
     }
 }

@@ -29,24 +29,24 @@ public final class Certificates implements AutoCloseable {
     private static final char[] NO_PASSWORD = {};
 
     private final Path dir;
-    private final TestCa authority;
+    private final TestCa ca;
     private final Map<String, ManagedChannel> channels = new HashMap<>();
 
     public Certificates(Path dir) {
         this.dir = dir;
-        this.authority = new TestCa(dir, "ca.crt");
+        this.ca = new TestCa(dir, "ca.crt");
     }
 
     /**
-     * @param demanded whether clients must present a certificate
+     * @param clientCertRequired whether clients must present a certificate
      */
-    public Supplier<SslContext> server(boolean demanded) throws Exception {
-        var pair = TestCa.keys("EC", 256);
-        authority.issue("server", "server", Duration.ofDays(1), pair, true, "127.0.0.1");
-        var context = SslContextBuilder.forServer(pair.getPrivate(), (X509Certificate) read("server.crt"))
+    public Supplier<SslContext> server(boolean clientCertRequired) throws Exception {
+        var keyPair = TestCa.keys("EC", 256);
+        ca.issue("server", "server", Duration.ofDays(1), keyPair, true, "127.0.0.1");
+        var context = SslContextBuilder.forServer(keyPair.getPrivate(), (X509Certificate) read("server.crt"))
                 .sslProvider(SslProvider.JDK)
                 .trustManager((X509Certificate) read("ca.crt"))
-                .clientAuth(demanded ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .clientAuth(clientCertRequired ? ClientAuth.REQUIRE : ClientAuth.NONE)
                 .applicationProtocolConfig(ListenEndpoint.ALPN)
                 .build();
         return () -> context;
@@ -60,10 +60,10 @@ public final class Certificates implements AutoCloseable {
         store.load(null, NO_PASSWORD);
         store.setCertificateEntry("ca", read("ca.crt"));
         if (!commonName.isEmpty()) {
-            var pair = TestCa.keys("EC", 256);
-            authority.issue(commonName, commonName, Duration.ofDays(1), pair, false, "127.0.0.1");
-            var shown = new Certificate[] {read(commonName + ".crt")};
-            store.setKeyEntry("client", pair.getPrivate(), NO_PASSWORD, shown);
+            var keyPair = TestCa.keys("EC", 256);
+            ca.issue(commonName, commonName, Duration.ofDays(1), keyPair, false, "127.0.0.1");
+            var displayed = new Certificate[] {read(commonName + ".crt")};
+            store.setKeyEntry("client", keyPair.getPrivate(), NO_PASSWORD, displayed);
         }
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(store, NO_PASSWORD);
@@ -89,7 +89,7 @@ public final class Certificates implements AutoCloseable {
         var context =
                 GrpcSslContexts.forClient().trustManager(dir.resolve("ca.crt").toFile());
         if (!commonName.isEmpty()) {
-            authority.issue(commonName, commonName);
+            ca.issue(commonName, commonName);
             context.keyManager(
                     dir.resolve(commonName + ".crt").toFile(),
                     dir.resolve(commonName + ".key").toFile());

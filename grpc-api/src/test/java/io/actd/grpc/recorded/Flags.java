@@ -84,15 +84,15 @@ final class Flags {
     }
 
     /** Tokens that are signed with a key of that name, such as {@code es256} or {@code other-es256}. */
-    static JwtTokenProvider tokens(String key, boolean signing, Duration life) {
+    static JwtTokenProvider tokens(String key, boolean signing, Duration ttl) {
         var method = key.substring(key.indexOf('-') + 1).toUpperCase(Locale.ROOT);
         if (method.startsWith("HS")) {
             var secret = new SecretKeySpec(
                     key.repeat(16).getBytes(java.nio.charset.StandardCharsets.US_ASCII), "HmacSHA256");
-            return new JwtTokenProvider(method, secret, secret, life);
+            return new JwtTokenProvider(method, secret, secret, ttl);
         }
-        var pair = KEYS.computeIfAbsent(
+        var keyPair = KEYS.computeIfAbsent(
                 key, first -> method.startsWith("ES") ? TestCa.keys("EC", 256) : TestCa.keys("RSA", 2048));
-        return new JwtTokenProvider(method, signing ? pair.getPrivate() : null, pair.getPublic(), life);
+        return new JwtTokenProvider(method, signing ? keyPair.getPrivate() : null, keyPair.getPublic(), ttl);
     }
 }

@@ -45,7 +45,7 @@ final class GrpcReplayer implements AutoCloseable {
     private final Flags flags;
     private final Path dir;
     private final Certificates certificates;
-    private final Placeholders words = new Placeholders();
+    private final Placeholders placeholders = new Placeholders();
     private final Map<String, String> tokens = new HashMap<>();
     private final Map<String, OpenCall> open = new HashMap<>();
     private TestServer server;
@@ -64,7 +64,7 @@ final class GrpcReplayer implements AutoCloseable {
         return TestServer.start(dir, config, ApiMetrics.NONE, 2L << 30, api -> api, context, "");
     }
 
-    void play() throws Exception {
+    void replay() throws Exception {
         int number = 0;
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
@@ -75,7 +75,7 @@ final class GrpcReplayer implements AutoCloseable {
             else if (step.has("rpc")) call(where, step);
             else if (step.has("send")) open.get(text(step, "send")).send(request(step));
             else if (step.has("expect")) expect(where, step);
-            else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).surprise(), where);
+            else if (step.has("quiet")) assertNull(open.get(text(step, "quiet")).pollUnexpected(), where);
             else if (step.has("cancel")) open.remove(text(step, "cancel")).cancel();
             else if (step.has("wait_ms"))
                 TimeUnit.MILLISECONDS.sleep(step.get("wait_ms").asLong());
@@ -92,10 +92,10 @@ final class GrpcReplayer implements AutoCloseable {
 
     /** Issues a token as another member would. */
     private void sign(JsonNode token) {
-        var life = Duration.ofSeconds(token.get("seconds").asLong());
-        var signed = Flags.tokens(text(token, "key"), true, life)
+        var ttl = Duration.ofSeconds(token.get("seconds").asLong());
+        var signed = Flags.tokens(text(token, "key"), true, ttl)
                 .issue(text(token, "username"), token.get("revision").asLong());
-        words.learn(text(token, "word"), signed);
+        placeholders.bind(text(token, "word"), signed);
     }
 
     private OpenCall begin(JsonNode step) throws Exception {
@@ -113,27 +113,27 @@ final class GrpcReplayer implements AutoCloseable {
     private void call(String where, JsonNode step) throws Exception {
         var call = begin(step);
         call.halfClose();
-        ended(where, step, call);
+        checkCompletion(where, step, call);
     }
 
-    private void ended(String where, JsonNode step, OpenCall call) throws Exception {
-        var status = call.end();
-        var answers = call.rest();
-        var said = status.getDescription() == null ? "" : status.getDescription();
+    private void checkCompletion(String where, JsonNode step, OpenCall call) throws Exception {
+        var status = call.awaitStatus();
+        var responses = call.rest();
+        var description = status.getDescription() == null ? "" : status.getDescription();
         assertEquals(
                 step.get("code").asInt() + " " + text(step, "message"),
-                status.getCode().value() + " " + said,
-                () -> where + "\nreceived " + answers + " because of " + status.getCause());
-        compare(where, recorded(step), answers);
+                status.getCode().value() + " " + description,
+                () -> where + "\nreceived " + responses + " because of " + status.getCause());
+        compare(where, recorded(step), responses);
         if (text(step, "rpc").endsWith("/Authenticate") && status.isOk()) {
-            var token = answers.get(0).get("token").asText();
+            var token = responses.get(0).get("token").asText();
             tokens.put(step.get("request").get("name").asText(), token);
         }
     }
 
     private void expect(String where, JsonNode step) throws Exception {
         var call = open.get(text(step, "expect"));
-        if (step.has("code")) ended(where, step, call);
+        if (step.has("code")) checkCompletion(where, step, call);
         else compare(where, recorded(step), call.next(recorded(step).size()));
     }
 
@@ -144,13 +144,13 @@ final class GrpcReplayer implements AutoCloseable {
         return one;
     }
 
-    private void compare(String where, JsonNode recorded, JsonNode answers) {
+    private void compare(String where, JsonNode recorded, JsonNode responses) {
         if (recorded.toString().equals("\"{{any}}\"")) return;
-        if (!words.match(recorded, answers)) fail(where + "\nreceived " + answers);
+        if (!placeholders.match(recorded, responses)) fail(where + "\nreceived " + responses);
     }
 
     private String request(JsonNode step) {
-        return words.fill(step.get("request").toString());
+        return placeholders.fill(step.get("request").toString());
     }
 
     private Metadata metadata(JsonNode step) {
@@ -165,7 +165,7 @@ final class GrpcReplayer implements AutoCloseable {
     }
 
     private void put(Metadata metadata, String name, String value) {
-        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), words.fill(value));
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), placeholders.fill(value));
     }
 
     private static String text(JsonNode step, String field) {

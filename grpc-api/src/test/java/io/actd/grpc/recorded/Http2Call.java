@@ -32,17 +32,17 @@ final class Http2Call {
             frame(out, SETTINGS, 0, 0, new byte[0]);
             frame(out, HEADERS, ENDS, 1, head(path, port));
             var in = new DataInputStream(socket.getInputStream());
-            var answer = new HashMap<String, String>();
-            answer.put("", "");
+            var response = new HashMap<String, String>();
+            response.put("", "");
             while (true) {
                 int length = in.readUnsignedShort() << 8 | in.readUnsignedByte();
                 int type = in.readUnsignedByte();
                 int flags = in.readUnsignedByte();
                 int stream = in.readInt();
                 byte[] payload = in.readNBytes(length);
-                if (type == HEADERS) read(payload, answer);
-                if (type == DATA) answer.merge("", new String(payload, StandardCharsets.UTF_8), String::concat);
-                if (stream == 1 && (flags & 1) != 0) return answer;
+                if (type == HEADERS) read(payload, response);
+                if (type == DATA) response.merge("", new String(payload, StandardCharsets.UTF_8), String::concat);
+                if (stream == 1 && (flags & 1) != 0) return response;
             }
         }
     }
@@ -70,10 +70,10 @@ final class Http2Call {
         return block.toByteArray();
     }
 
-    private static void read(byte[] block, Map<String, String> answer) throws IOException {
+    private static void read(byte[] block, Map<String, String> response) throws IOException {
         var decoder = new Decoder(8192, 4096);
         decoder.decode(new ByteArrayInputStream(block), (name, value, known, sensitive) -> {
-            answer.put(name, value);
+            response.put(name, value);
             return value;
         });
         decoder.endHeaderBlock();

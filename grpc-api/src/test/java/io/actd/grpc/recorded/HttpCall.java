@@ -99,16 +99,16 @@ final class HttpCall implements LineResponse {
     }
 
     Head head() throws Exception {
-        return head.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return head.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     String body() throws Exception {
-        return whole.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return whole.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
     public @Nullable String next() throws Exception {
-        return lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return lines.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -117,8 +117,8 @@ final class HttpCall implements LineResponse {
     }
 
     @Override
-    public boolean ends() throws Exception {
-        whole.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    public boolean awaitEnd() throws Exception {
+        whole.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         var next = lines.peek();
         return next == null || next.isEmpty();
     }

@@ -32,7 +32,7 @@ final class HttpReplayer implements AutoCloseable {
 
     private final JsonNode scenario;
     private final Path dir = Files.createTempDirectory("recorded");
-    private final Placeholders words = new Placeholders();
+    private final Placeholders placeholders = new Placeholders();
     private final Map<String, LineResponse> streams = new HashMap<>();
     private final TestServer server;
 
@@ -47,20 +47,20 @@ final class HttpReplayer implements AutoCloseable {
         var flags = new Flags(scenario.get("flags"));
         this.server = TestServer.start(dir, flags.config(), metrics, 2L << 30, api -> api);
         var self = server.member().state().members().all().getFirst();
-        words.learn("client_url", self.getClientURLs(0));
-        words.learn("peer_url", self.getPeerURLs(0));
+        placeholders.bind("client_url", self.getClientURLs(0));
+        placeholders.bind("peer_url", self.getPeerURLs(0));
         TestServer.await(
                 "the cluster version is decided",
                 () -> server.member().state().members().clusterVersion() != null);
     }
 
-    static void play(JsonNode scenario) throws Exception {
-        try (var player = new HttpReplayer(scenario)) {
-            player.play();
+    static void replay(JsonNode scenario) throws Exception {
+        try (var replayer = new HttpReplayer(scenario)) {
+            replayer.replay();
         }
     }
 
-    private void play() throws Exception {
+    private void replay() throws Exception {
         int number = 0;
         for (var step : scenario.get("steps")) {
             var where = "step " + ++number + " " + step;
@@ -69,8 +69,8 @@ final class HttpReplayer implements AutoCloseable {
             try {
                 if (step.has("stream")) stream(step);
                 else if (step.has("http")) overHttp2(step);
-                else answer(step, call(step));
-                if (text(step, "path").equals("/v3/cluster/member/add")) newVotersHaveADisk();
+                else checkResponse(step, call(step));
+                if (text(step, "path").equals("/v3/cluster/member/add")) bindDisksOfNewVoters();
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(where, e);
             }
@@ -81,7 +81,7 @@ final class HttpReplayer implements AutoCloseable {
      * In etcd an added voter counts as soon as it is added, in actd as soon as its disk is known (ADR 8). The test never starts
      * the added voter, so it makes a disk up.
      */
-    private void newVotersHaveADisk() {
+    private void bindDisksOfNewVoters() {
         for (var member : server.member().state().members().all()) {
             if (member.getName().isEmpty() && !member.getIsLearner())
                 server.member().changeMembers(new MemberChange.Bind(member.getID(), 1), outcome -> {});
@@ -91,14 +91,14 @@ final class HttpReplayer implements AutoCloseable {
     private HttpCall call(JsonNode step) throws Exception {
         var headers = new LinkedHashMap<String, String>();
         if (step.has("headers")) {
-            step.get("headers").forEachEntry((name, value) -> headers.put(name, words.fill(value.asText())));
+            step.get("headers").forEachEntry((name, value) -> headers.put(name, placeholders.fill(value.asText())));
         }
-        var body = words.fill(text(step, "body")).getBytes(StandardCharsets.UTF_8);
+        var body = placeholders.fill(text(step, "body")).getBytes(StandardCharsets.UTF_8);
         return new HttpCall(
                 new Socket("127.0.0.1", server.port()), text(step, "method"), text(step, "path"), headers, body);
     }
 
-    private void answer(JsonNode step, HttpCall call) throws Exception {
+    private void checkResponse(JsonNode step, HttpCall call) throws Exception {
         try (call) {
             var body = call.body();
             head(step, call.head(), body);
@@ -116,14 +116,14 @@ final class HttpReplayer implements AutoCloseable {
         head.headers().forEach(headers::put);
         headers.remove("date");
         headers.remove("content-type");
-        if (!words.match(step.get("answerHeaders"), headers)) fail("headers " + headers);
+        if (!placeholders.match(step.get("answerHeaders"), headers)) fail("headers " + headers);
     }
 
     private void overHttp2(JsonNode step) throws Exception {
-        var answer = Http2Call.get(server.port(), text(step, "path"));
-        assertEquals(text(step, "status"), answer.get(":status"));
-        assertEquals(text(step, "contentType"), answer.get("content-type"));
-        compare(text(step, "answer"), answer.get(""));
+        var checkResponse = Http2Call.get(server.port(), text(step, "path"));
+        assertEquals(text(step, "status"), checkResponse.get(":status"));
+        assertEquals(text(step, "contentType"), checkResponse.get("content-type"));
+        compare(text(step, "answer"), checkResponse.get(""));
     }
 
     private void stream(JsonNode step) throws Exception {
@@ -136,7 +136,7 @@ final class HttpReplayer implements AutoCloseable {
             streams.put(name, call(step));
         }
         var stream = streams.get(name);
-        if (step.has("send")) ((WebSocketCall) stream).send(words.fill(text(step, "send")));
+        if (step.has("send")) ((WebSocketCall) stream).send(placeholders.fill(text(step, "send")));
         if (stream instanceof HttpCall call && step.has("status")) head(step, call.head(), "");
         if (text(step, "path").equals("/v3/maintenance/snapshot")
                 && text(step, "status").equals("200")) {
@@ -144,7 +144,7 @@ final class HttpReplayer implements AutoCloseable {
         } else if (step.has("lines")) {
             for (var line : step.get("lines")) compare(line.asText(), String.valueOf(stream.next()));
         }
-        if (step.has("ended")) assertTrue(step.get("ended").asBoolean() ? stream.ends() : stream.isQuiet());
+        if (step.has("ended")) assertTrue(step.get("ended").asBoolean() ? stream.awaitEnd() : stream.isQuiet());
         if (step.has("close")) streams.remove(name).close();
     }
 
@@ -156,10 +156,10 @@ final class HttpReplayer implements AutoCloseable {
         }
     }
 
-    private void compare(String recorded, String answer) {
+    private void compare(String recorded, String checkResponse) {
         var expected = parsed(recorded);
-        var given = expected.isTextual() ? TextNode.valueOf(answer) : parsed(answer);
-        if (!words.match(expected, given)) fail("received " + answer);
+        var given = expected.isTextual() ? TextNode.valueOf(checkResponse) : parsed(checkResponse);
+        if (!placeholders.match(expected, given)) fail("received " + checkResponse);
     }
 
     /** Text that is not JSON is compared literally. */

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A response that arrives line by line. */
 interface LineResponse extends AutoCloseable {
-    int PATIENCE_SECONDS = 15;
+    int TIMEOUT_SECONDS = 15;
 
     /** Returns the next line, or null on timeout. */
     @Nullable
@@ -14,5 +14,5 @@ interface LineResponse extends AutoCloseable {
     boolean isQuiet() throws Exception;
 
     /** Whether the response completes without a further line. */
-    boolean ends() throws Exception;
+    boolean awaitEnd() throws Exception;
 }

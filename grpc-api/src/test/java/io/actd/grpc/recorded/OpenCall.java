@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** A call of any kind whose messages are JSON with the names of the {@code .proto} files. */
 final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().preservingProtoFieldNames();
-    private static final long PATIENCE_SECONDS = 15;
+    private static final long TIMEOUT_SECONDS = 15;
 
     private final MethodDescriptor method;
     private final ClientCall<DynamicMessage, DynamicMessage> call;
-    private final LinkedBlockingQueue<JsonNode> answers = new LinkedBlockingQueue<>();
-    private final CompletableFuture<Status> ended = new CompletableFuture<>();
+    private final LinkedBlockingQueue<JsonNode> responses = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Status> terminated = new CompletableFuture<>();
 
     OpenCall(Channel channel, MethodDescriptor method, Metadata metadata) {
         this.method = method;
@@ -63,7 +63,7 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     @Override
     public void onMessage(DynamicMessage message) {
         try {
-            answers.add(Json.parse(PRINTER.print(message)));
+            responses.add(Json.parse(PRINTER.print(message)));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
@@ -71,16 +71,16 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        ended.complete(status);
+        terminated.complete(status);
     }
 
     /** Returns the next {@code count} responses, or fewer on timeout. */
     JsonNode next(int count) throws InterruptedException {
         var next = JsonNodeFactory.instance.arrayNode();
         while (next.size() < count) {
-            var answer = answers.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            if (answer == null) break;
-            next.add(answer);
+            var response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (response == null) break;
+            next.add(response);
         }
         return next;
     }
@@ -88,17 +88,17 @@ final class OpenCall extends ClientCall.Listener<DynamicMessage> {
     /** Returns the remaining responses. Call it after the call has closed. */
     JsonNode rest() {
         var rest = JsonNodeFactory.instance.arrayNode();
-        for (var answer = answers.poll(); answer != null; answer = answers.poll()) rest.add(answer);
+        for (var response = responses.poll(); response != null; response = responses.poll()) rest.add(response);
         return rest;
     }
 
-    Status end() throws Exception {
-        return ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Status awaitStatus() throws Exception {
+        return terminated.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns an unexpected response, or null if none arrives within a moment. */
     @Nullable
-    JsonNode surprise() throws InterruptedException {
-        return answers.poll(300, TimeUnit.MILLISECONDS);
+    JsonNode pollUnexpected() throws InterruptedException {
+        return responses.poll(300, TimeUnit.MILLISECONDS);
     }
 }

@@ -14,24 +14,24 @@ final class Placeholders {
 
     private final Map<String, String> known = new HashMap<>();
 
-    void learn(String word, String value) {
+    void bind(String word, String value) {
         known.put(word, value);
     }
 
     /** Replaces all bound placeholders in the text. */
     String fill(String text) {
         return WORD.matcher(text)
-                .replaceAll(found ->
-                        java.util.regex.Matcher.quoteReplacement(known.getOrDefault(found.group(1), found.group())));
+                .replaceAll(match ->
+                        java.util.regex.Matcher.quoteReplacement(known.getOrDefault(match.group(1), match.group())));
     }
 
     /** Whether the response matches the recorded one. Binds new placeholders as it goes. */
-    boolean match(JsonNode recorded, JsonNode answer) {
+    boolean match(JsonNode recorded, JsonNode response) {
         if (recorded.isTextual()) {
             var word = WORD.matcher(recorded.asText());
-            if (word.matches()) return match(word.group(1), answer);
+            if (word.matches()) return match(word.group(1), response);
         }
-        if (recorded instanceof ObjectNode fields && answer instanceof ObjectNode given) {
+        if (recorded instanceof ObjectNode fields && response instanceof ObjectNode given) {
             for (var name : Json.fieldNames(given)) {
                 if (!fields.has(name)) return false;
             }
@@ -41,19 +41,19 @@ final class Placeholders {
             }
             return true;
         }
-        if (recorded instanceof ArrayNode items && answer instanceof ArrayNode given) {
+        if (recorded instanceof ArrayNode items && response instanceof ArrayNode given) {
             if (items.size() != given.size()) return false;
             for (int i = 0; i < items.size(); i++) {
                 if (!match(items.get(i), given.get(i))) return false;
             }
             return true;
         }
-        return recorded.equals(answer);
+        return recorded.equals(response);
     }
 
-    private boolean match(String word, JsonNode answer) {
-        if (answer.isContainerNode() || answer.isNull()) return word.equals("any");
-        var value = answer.asText();
+    private boolean match(String word, JsonNode response) {
+        if (response.isContainerNode() || response.isNull()) return word.equals("any");
+        var value = response.asText();
         return switch (word) {
             case "any", "any_string" -> true;
             case "any_number" -> value.matches("-?\\d+(\\.\\d+)?");

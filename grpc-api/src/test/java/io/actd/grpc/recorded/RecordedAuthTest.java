@@ -10,13 +10,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RecordedAuthTest {
     @TestFactory
-    Stream<DynamicTest> auth() throws Exception {
+    Stream<DynamicTest> authScenarios_matchEtcd() throws Exception {
         return RecordedScenarios.scenarios("auth.jsonl");
     }
 
     /** Cases in which etcd does not do what a reader would expect. */
     @TestFactory
-    Stream<DynamicTest> more() throws Exception {
+    Stream<DynamicTest> authEdgeCases_matchEtcd() throws Exception {
         return RecordedScenarios.scenarios("auth-more.jsonl");
     }
 }

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RecordedGatewayTest {
     @TestFactory
-    Stream<DynamicTest> gateway() throws Exception {
-        return RecordedScenarios.scenarios("gateway.jsonl", HttpReplayer::play);
+    Stream<DynamicTest> gatewayScenarios_matchEtcd() throws Exception {
+        return RecordedScenarios.scenarios("gateway.jsonl", HttpReplayer::replay);
     }
 
     /** Cases in which etcd does not do what a reader would expect. */
     @TestFactory
-    Stream<DynamicTest> more() throws Exception {
-        return RecordedScenarios.scenarios("gateway-more.jsonl", HttpReplayer::play);
+    Stream<DynamicTest> gatewayEdgeCases_matchEtcd() throws Exception {
+        return RecordedScenarios.scenarios("gateway-more.jsonl", HttpReplayer::replay);
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RecordedLocksTest {
     @TestFactory
-    Stream<DynamicTest> locksAndElections() throws Exception {
+    Stream<DynamicTest> lockAndElectionScenarios_matchEtcd() throws Exception {
         return RecordedScenarios.scenarios("lock-election.jsonl");
     }
 }

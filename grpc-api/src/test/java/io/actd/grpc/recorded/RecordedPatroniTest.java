@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("its leases expire after two seconds")
 class RecordedPatroniTest {
     @TestFactory
-    Stream<DynamicTest> patroni() throws Exception {
-        return RecordedScenarios.scenarios("patroni.jsonl", HttpReplayer::play);
+    Stream<DynamicTest> patroniRequests_matchEtcd() throws Exception {
+        return RecordedScenarios.scenarios("patroni.jsonl", HttpReplayer::replay);
     }
 }

@@ -22,14 +22,14 @@ final class RecordedScenarios {
     /** One test for each scenario of a file in {@code recorded/}. */
     static Stream<DynamicTest> scenarios(String file) throws Exception {
         return scenarios(file, scenario -> {
-            try (var player = new GrpcReplayer(scenario)) {
-                player.play();
+            try (var replayer = new GrpcReplayer(scenario)) {
+                replayer.replay();
             }
         });
     }
 
-    /** One test for each scenario of the file, replayed by {@code play}. */
-    static Stream<DynamicTest> scenarios(String file, ThrowingConsumer<JsonNode> play) throws Exception {
+    /** One test for each scenario of the file, replayed by {@code replay}. */
+    static Stream<DynamicTest> scenarios(String file, ThrowingConsumer<JsonNode> replay) throws Exception {
         List<JsonNode> all = new ArrayList<>();
         var stream = Objects.requireNonNull(RecordedScenarios.class.getResourceAsStream("/recorded/" + file), file);
         try (var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
@@ -37,6 +37,6 @@ final class RecordedScenarios {
         }
         // The slowest scenarios are near the end of the file, and should start first.
         return all.reversed().stream()
-                .map(scenario -> DynamicTest.dynamicTest(scenario.get("name").asText(), () -> play.accept(scenario)));
+                .map(scenario -> DynamicTest.dynamicTest(scenario.get("name").asText(), () -> replay.accept(scenario)));
     }
 }

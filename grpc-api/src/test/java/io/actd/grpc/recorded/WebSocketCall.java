@@ -15,7 +15,7 @@ final class WebSocketCall implements LineResponse, WebSocket.Listener {
     private final WebSocket socket;
     private final LinkedBlockingQueue<String> frames = new LinkedBlockingQueue<>();
     private final CompletableFuture<Integer> closed = new CompletableFuture<>();
-    private final StringBuilder begun = new StringBuilder();
+    private final StringBuilder partial = new StringBuilder();
 
     WebSocketCall(int port, String path) {
         this.socket = client.newWebSocketBuilder()
@@ -29,10 +29,10 @@ final class WebSocketCall implements LineResponse, WebSocket.Listener {
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
-        begun.append(data);
+        partial.append(data);
         if (last) {
-            frames.add(begun.toString());
-            begun.setLength(0);
+            frames.add(partial.toString());
+            partial.setLength(0);
         }
         from.request(1);
         return null;
@@ -46,7 +46,7 @@ final class WebSocketCall implements LineResponse, WebSocket.Listener {
 
     @Override
     public @Nullable String next() throws InterruptedException {
-        return frames.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return frames.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -55,8 +55,8 @@ final class WebSocketCall implements LineResponse, WebSocket.Listener {
     }
 
     @Override
-    public boolean ends() throws Exception {
-        closed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    public boolean awaitEnd() throws Exception {
+        closed.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return frames.isEmpty();
     }
 

@@ -28,14 +28,14 @@ class HeadersTest {
     }
 
     @Test
-    void hasLeader_exactlyTrueAndTheFirstValue() { // spec MD-2
+    void hasLeader_requiresFirstValueToBeExactlyTrue() { // spec MD-2
         assertTrue(read("hasleader", "true").requireLeader());
         assertFalse(read("hasleader", "True").requireLeader());
         assertFalse(read("hasleader", "false", "hasleader", "true").requireLeader());
     }
 
     @Test
-    void token_orElseAuthorization() { // spec A-18
+    void tokenHeader_takesPrecedenceOverAuthorization() { // spec A-18
         assertNull(read("x", "y").token());
         assertEquals(
                 "a.1",
@@ -47,7 +47,7 @@ class HeadersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5", "S", "5s", "-1S", "123456789S"})
-    void malformedTimeouts(String text) {
+    void malformedTimeout_isRejected(String text) {
         assertThrows(RpcException.class, () -> read("grpc-timeout", text));
     }
 

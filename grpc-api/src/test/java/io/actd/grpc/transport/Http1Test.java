@@ -91,99 +91,107 @@ class Http1Test {
         return lines;
     }
 
-    private List<String> ask(String request) throws IOException {
+    private List<String> sendRequest(String request) throws IOException {
         send(request);
         return response();
     }
 
     @Test
-    void answers_areTheSame_beforeAndAfterAnError() throws IOException {
-        ask(PUT);
-        var before = ask(post("kv/range", KEY, ""));
+    void errorResponse_doesNotAffectLaterResponses() throws IOException {
+        sendRequest(PUT);
+        var before = sendRequest(post("kv/range", KEY, ""));
         assertEquals(OK, before.getFirst());
-        assertEquals(OK, ask(post("maintenance/status", "{}", "")).getFirst());
-        assertEquals(before, ask(post("kv/range", KEY, "")));
-        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/range", "{}", "")).getFirst());
-        assertEquals(before, ask(post("kv/range", KEY, "")));
+        assertEquals(OK, sendRequest(post("maintenance/status", "{}", "")).getFirst());
+        assertEquals(before, sendRequest(post("kv/range", KEY, "")));
+        assertEquals(
+                "HTTP/1.1 400 Bad Request",
+                sendRequest(post("kv/range", "{}", "")).getFirst());
+        assertEquals(before, sendRequest(post("kv/range", KEY, "")));
     }
 
     @Test
-    void writeWithAStreamedAnswer_isCarriedOutOnce() throws IOException {
-        assertTrue(ask(post("kv/put", KEY, "TE: trailers\r\n")).contains("Transfer-Encoding: chunked"));
+    void writeWithAStreamedResponse_isAppliedOnce() throws IOException {
+        assertTrue(sendRequest(post("kv/put", KEY, "TE: trailers\r\n")).contains("Transfer-Encoding: chunked"));
         assertEquals(1, writes());
     }
 
     @Test
-    void errorAsTheFirstAnswer_leavesTheConnectionUsable() throws IOException {
-        assertEquals("HTTP/1.1 400 Bad Request", ask(post("kv/put", "{}", "")).getFirst());
-        assertEquals(OK, ask(PUT).getFirst());
+    void errorAsTheFirstResponse_leavesTheConnectionUsable() throws IOException {
+        assertEquals(
+                "HTTP/1.1 400 Bad Request",
+                sendRequest(post("kv/put", "{}", "")).getFirst());
+        assertEquals(OK, sendRequest(PUT).getFirst());
         assertEquals(1, writes());
     }
 
     @Test
-    void clientReadsLate_getsEveryAnswerWhole() throws IOException {
-        ask(post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(15_000) + "\"}", ""));
+    void clientReadsLate_getsEveryResponseIntact() throws IOException {
+        sendRequest(post("kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(15_000) + "\"}", ""));
         var range = post("kv/range", KEY, "");
-        var answer = ask(range);
+        var response = sendRequest(range);
         int moreThanTheSocketHolds = 400;
         for (int i = 0; i < moreThanTheSocketHolds; i++) {
             send(range);
             new TestCalls(server).get("b"); // gives the server time to respond
         }
-        for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(answer, response());
+        for (int i = 0; i < moreThanTheSocketHolds; i++) assertEquals(response, response());
     }
 
     @Test
     void changedHeader_isSeen() throws IOException {
-        assertEquals(OK, ask(post("kv/put", KEY, "Grpc-Timeout: 9M\r\n")).getFirst());
-        assertTrue(ask(post("kv/put", KEY, "Grpc-Timeout: 9X\r\n")).getLast().contains("invalid grpc-timeout"));
+        assertEquals(
+                OK, sendRequest(post("kv/put", KEY, "Grpc-Timeout: 9M\r\n")).getFirst());
+        assertTrue(sendRequest(post("kv/put", KEY, "Grpc-Timeout: 9X\r\n"))
+                .getLast()
+                .contains("invalid grpc-timeout"));
     }
 
     @Test
-    void requestsWithoutWaiting_areAnsweredInOrder() throws IOException {
+    void pipelinedRequests_areServedInOrder() throws IOException {
         for (int i = 0; i < 50; i++) send(PUT);
         for (int i = 1; i <= 50; i++)
             assertTrue(response().getLast().contains("\"revision\":\"" + (revisionBefore + i) + "\""));
     }
 
     @Test
-    void requestInTwoPieces_isAnswered_whereverItIsCut() throws IOException {
-        for (int cut = PUT.length() - 1; cut > 0; cut--) {
-            send(PUT.substring(0, cut));
+    void requestSplitAtAnyByte_isServed() throws IOException {
+        for (int split = PUT.length() - 1; split > 0; split--) {
+            send(PUT.substring(0, split));
             new TestCalls(server).get("a"); // meanwhile the server reads the first piece
-            assertEquals(OK, ask(PUT.substring(cut)).getFirst());
+            assertEquals(OK, sendRequest(PUT.substring(split)).getFirst());
         }
         assertEquals(PUT.length() - 1, writes());
     }
 
     @Test
-    void slowBody_countsAsHeldMemory_andIsAnswered() throws Exception {
+    void slowBody_countsAsHeldMemoryAndIsServed() throws Exception {
         send(PUT.substring(0, PUT.length() - 1));
         TestServer.await(
                 "counted",
                 () -> server.member().memory().of(MemoryBudgets.Budget.REQUESTS).usedBytes() > 0);
-        assertEquals(OK, ask("}").getFirst());
+        assertEquals(OK, sendRequest("}").getFirst());
     }
 
     @Test
-    void clientAsksToClose_theConnectionEnds() throws IOException {
-        assertEquals(OK, ask(post("kv/put", KEY, "Connection: close\r\n")).getFirst());
+    void connectionCloseHeader_closesTheConnection() throws IOException {
+        assertEquals(
+                OK, sendRequest(post("kv/put", KEY, "Connection: close\r\n")).getFirst());
         assertEquals(-1, in.read());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Content-Length: 1", "Transfer-Encoding: chunked", "Host: b"})
-    void contradictingHeaders_areRefused(String header) throws IOException {
+    void contradictingHeaders_areRejected(String header) throws IOException {
         assertEquals(
                 "HTTP/1.1 400 Bad Request",
-                ask(post("kv/put", KEY, header + "\r\n")).getFirst());
+                sendRequest(post("kv/put", KEY, header + "\r\n")).getFirst());
         assertEquals(0, writes());
     }
 
     @Test
-    void clientLeavesWhileItWaitsForALock_theKeyGoes() throws Exception { // spec LK-8
+    void lockWaiterDisconnects_itsKeyIsDeleted() throws Exception { // spec LK-8
         var lock = post("lock/lock", "{\"name\":\"bA==\"}", "");
-        ask(lock);
+        sendRequest(lock);
         send(lock);
         TestServer.await("the caller is queued", () -> writes() == 2);
         socket.close();
@@ -193,8 +201,10 @@ class Http1Test {
     @Test
     void http10WithoutHost_isServed() throws IOException {
         assertEquals(
-                OK, ask("OPTIONS / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").getFirst());
-        assertEquals(OK, ask("GET /health HTTP/1.0\r\n\r\n").getFirst());
+                OK,
+                sendRequest("OPTIONS / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
+                        .getFirst());
+        assertEquals(OK, sendRequest("GET /health HTTP/1.0\r\n\r\n").getFirst());
         assertEquals(-1, in.read());
     }
 
@@ -217,21 +227,23 @@ class Http1Test {
     @Test
     void http11WithoutHost_isRejected() throws IOException {
         assertEquals(
-                "HTTP/1.1 400 Bad Request", ask("GET /health HTTP/1.1\r\n\r\n").getFirst());
+                "HTTP/1.1 400 Bad Request",
+                sendRequest("GET /health HTTP/1.1\r\n\r\n").getFirst());
     }
 
     @Test
     void clientExpectsContinue_getsIt() throws IOException {
         var request = post("kv/put", KEY, "Expect: 100-continue\r\n");
-        assertEquals("HTTP/1.1 100 Continue", ask(request.replace(KEY, "")).getFirst());
-        assertEquals(OK, ask(KEY).getFirst());
+        assertEquals(
+                "HTTP/1.1 100 Continue", sendRequest(request.replace(KEY, "")).getFirst());
+        assertEquals(OK, sendRequest(KEY).getFirst());
     }
 
     @Test
     void headRequest_getsNoBody() throws IOException {
         send("HEAD /metrics HTTP/1.1\r\nHost: a\r\n\r\n");
         while (!in.readLine().isEmpty()) {}
-        assertEquals(OK, ask(PUT).getFirst());
+        assertEquals(OK, sendRequest(PUT).getFirst());
     }
 
     @Test

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Errors have the texts of etcd 3.7.1. */
 class RequestHeadTest {
-    private static HttpRequest convert(String method, String target, String authority, String type)
+    private static HttpRequest convert(String method, String target, String ca, String type)
             throws RequestHead.RejectedException {
         var template = HttpRequest.create()
                 .withProtocol((HttpProtocol) HttpProtocols.getForKey("HTTP/2.0").get());
-        return new RequestHead(method, target, authority, List.of(Map.entry("content-type", type)))
+        return new RequestHead(method, target, ca, List.of(Map.entry("content-type", type)))
                 .toRequest(template, parsed -> HttpEntities.create(parsed, new byte[0]));
     }
 
@@ -52,8 +52,7 @@ class RequestHeadTest {
         "host:port, unknown.invalid",
         ", unknown.invalid"
     })
-    void anyAuthority_isServed(String authority, String host) throws Exception {
-        assertEquals(
-                host, convert("GET", "/health", authority, "").getUri().host().address());
+    void anyAuthority_isServed(String ca, String host) throws Exception {
+        assertEquals(host, convert("GET", "/health", ca, "").getUri().host().address());
     }
 }

@@ -43,7 +43,7 @@ public final class AuditFile implements AuditSink, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<?> room() {
+    public CompletableFuture<?> awaitCapacity() {
         return room;
     }
 

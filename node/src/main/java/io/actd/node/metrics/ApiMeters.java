@@ -108,12 +108,12 @@ final class ApiMeters implements ApiMetrics {
     }
 
     @Override
-    public Rpc rpc(String service, String method, Kind kind) {
+    public Rpc rpc(String service, String method, RpcType kind) {
         String[] labels = {kind.label(), service, method};
         var byCode = new ArrayList<CounterDataPoint>(GrpcStatus.NAMES.size());
         for (var code : GrpcStatus.NAMES) byCode.add(handled.with(kind.label(), service, method, code));
         return new MethodMeter(
-                kind == Kind.UNARY ? "/" + service + "/" + method : "",
+                kind == RpcType.UNARY ? "/" + service + "/" + method : "",
                 started.with(labels),
                 byCode,
                 messagesReceived.with(labels),
@@ -123,34 +123,34 @@ final class ApiMeters implements ApiMetrics {
     }
 
     @Override
-    public void clientRequest(boolean stream, @Nullable String clientApiVersion) {
+    public void recordClientRequest(boolean stream, @Nullable String clientApiVersion) {
         var version = clientApiVersion == null ? "unknown" : clientApiVersion;
         clientRequests.with(stream ? "stream" : "unary", version).inc();
     }
 
     @Override
-    public void ranged(boolean success, long nanos) {
+    public void recordRange(boolean success, long nanos) {
         (success ? goodRanges : ranges.with("false")).observe(nanosToSeconds(nanos));
     }
 
     @Override
-    public void hashed(boolean upToRevision, long nanos) {
+    public void recordHash(boolean upToRevision, long nanos) {
         (upToRevision ? hashesUpToRevision : hashes).observe(nanosToSeconds(nanos));
     }
 
     @Override
-    public void healthServed(boolean healthy) {
+    public void recordHealthCheck(boolean healthy) {
         (healthy ? healthSuccess : healthFailures).inc();
     }
 
     @Override
-    public void probed(String type, String name, boolean success) {
+    public void recordProbe(String type, String name, boolean success) {
         check.with(type, name).set(success ? 1 : 0);
         checks.with(type, name, success ? "success" : "error").inc();
     }
 
     @Override
-    public void limited(Limit limit) {
+    public void recordLimitExceeded(Limit limit) {
         Objects.requireNonNull(limits.get(limit)).inc();
     }
 
@@ -192,13 +192,13 @@ final class ApiMeters implements ApiMetrics {
         }
 
         @Override
-        public long started() {
+        public long recordStarted() {
             begun.inc();
             return times == null && unaryName.isEmpty() ? 0 : System.nanoTime();
         }
 
         @Override
-        public void handled(int code, long mark) {
+        public void recordHandled(int code, long mark) {
             byCode.get(code).inc();
             if (mark == 0) return;
             long nanos = System.nanoTime() - mark;
@@ -223,13 +223,13 @@ final class ApiMeters implements ApiMetrics {
         }
 
         @Override
-        public void received(int bytes) {
+        public void recordReceived(int bytes) {
             received.inc();
             bytesReceived.inc(bytes);
         }
 
         @Override
-        public void sent(int bytes) {
+        public void recordSent(int bytes) {
             sent.inc();
             bytesSent.inc(bytes);
         }

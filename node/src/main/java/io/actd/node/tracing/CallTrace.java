@@ -32,7 +32,7 @@ final class CallTrace implements Trace {
     }
 
     @Override
-    public void proposed(long id) {
+    public void onProposed(long id) {
         requestId = id;
         proposedNanos = System.nanoTime();
         tracing.follow(id, this);
@@ -45,7 +45,7 @@ final class CallTrace implements Trace {
     }
 
     @Override
-    public void ended(int code) {
+    public void finish(int code) {
         long now = System.nanoTime();
         if (appliedNanos != 0) {
             long at = stage("proposed", times.nanoTime(), proposedNanos);

@@ -86,7 +86,7 @@ class AuditFileTest {
         try (var audit = open("/dev/full", false)) {
             for (int i = 0; i < 20_000; i++) audit.write(LINE, LINE.length);
             assertTrue(audit.dropped() > 0);
-            assertTrue(audit.room().isDone());
+            assertTrue(audit.awaitCapacity().isDone());
         }
         var closed = open("/dev/full", true);
         closed.write(LINE, LINE.length);
@@ -100,8 +100,8 @@ class AuditFileTest {
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         try (var reader = new RandomAccessFile(pipe.toFile(), "rw"); // opens without a writer, too
                 var audit = open(pipe.toString(), true)) {
-            while (audit.room().isDone()) audit.write(LINE, LINE.length);
-            var room = audit.room();
+            while (audit.awaitCapacity().isDone()) audit.write(LINE, LINE.length);
+            var room = audit.awaitCapacity();
             assertFalse(room.isDone());
             Thread.ofPlatform().daemon().start(() -> drain(reader));
             room.get(30, TimeUnit.SECONDS);

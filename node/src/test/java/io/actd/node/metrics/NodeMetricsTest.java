@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.actd.grpc.metrics.ApiMetrics.Format;
-import io.actd.grpc.metrics.ApiMetrics.Kind;
+import io.actd.grpc.metrics.ApiMetrics.RpcType;
 import io.actd.node.config.NodeConfig;
 import io.actd.node.flag.CommandLine;
 import io.actd.node.flag.FlagTable;
@@ -64,7 +64,7 @@ class NodeMetricsTest {
     @Test // OP-80
     void every_code_of_a_method_exists_with_zero() throws Exception {
         var metrics = metrics();
-        metrics.api().rpc("etcdserverpb.Watch", "Watch", Kind.BIDI_STREAM);
+        metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
         var handled = text(metrics)
                 .lines()
                 .filter(l -> l.startsWith("grpc_server_handled_total{"))
@@ -76,8 +76,8 @@ class NodeMetricsTest {
     @Test // OP-82
     void an_ended_call_counts_once() throws Exception {
         var metrics = metrics("--metrics=extensive");
-        var rpc = metrics.api().rpc("etcdserverpb.KV", "Put", Kind.UNARY);
-        rpc.handled(1, rpc.started());
+        var rpc = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
+        rpc.recordHandled(1, rpc.recordStarted());
         var labels = "grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"";
         var text = text(metrics);
         assertTrue(text.contains("grpc_server_started_total{" + labels + "} 1\n"));
@@ -162,8 +162,8 @@ class NodeMetricsTest {
     @Test // OP-91, OP-95, OP-105
     void whatTakesTooLong_isWrittenToTheLog() throws Exception {
         var metrics = metrics("--warning-apply-duration=10ms", "--warning-unary-request-duration=1h");
-        var put = metrics.api().rpc("etcdserverpb.KV", "Put", Kind.UNARY);
-        var watch = metrics.api().rpc("etcdserverpb.Watch", "Watch", Kind.BIDI_STREAM);
+        var put = metrics.api().rpc("etcdserverpb.KV", "Put", RpcType.UNARY);
+        var watch = metrics.api().rpc("etcdserverpb.Watch", "Watch", RpcType.BIDI_STREAM);
         long twoHoursAgo = System.nanoTime() - Duration.ofHours(2).toNanos();
         var lines = warnings(() -> {
             metrics.member().applied("Txn", true, 11_000_000);
@@ -171,9 +171,9 @@ class NodeMetricsTest {
             metrics.member().walFsync(1_500_000_000);
             metrics.member().walFsync(900_000_000);
             metrics.member().slowReadIndex();
-            put.handled(0, put.started());
-            put.handled(14, twoHoursAgo);
-            watch.handled(0, watch.started());
+            put.recordHandled(0, put.recordStarted());
+            put.recordHandled(14, twoHoursAgo);
+            watch.recordHandled(0, watch.recordStarted());
         });
         assertEquals(4, lines.size(), lines::toString);
         assertTrue(lines.get(0).contains("\"msg\":\"apply request took too long\",\"took\":\"11ms\""), lines.get(0));
@@ -201,10 +201,10 @@ class NodeMetricsTest {
     @Test // §8.1, §8.2
     void readsAndHashes_areTimed() throws Exception {
         var metrics = metrics();
-        metrics.api().ranged(true, 1000);
-        metrics.api().ranged(false, 1000);
-        metrics.api().hashed(false, 1000);
-        metrics.api().hashed(true, 1000);
+        metrics.api().recordRange(true, 1000);
+        metrics.api().recordRange(false, 1000);
+        metrics.api().recordHash(false, 1000);
+        metrics.api().recordHash(true, 1000);
         var text = text(metrics);
         for (var series : List.of(
                 "etcd_server_range_duration_seconds_count{success=\"true\"}",

@@ -51,9 +51,9 @@ class TokenKeysTest {
         for (var name : new String[] {"own.pub", "own.crt"}) {
             var checking = read(method, name, "");
             assertFalse(checking.canIssue());
-            assertEquals(signing.check(token), checking.check(token));
+            assertEquals(signing.verify(token), checking.verify(token));
         }
-        assertEquals(new AuthInfo("alice", 7), signing.check(token));
+        assertEquals(new AuthInfo("alice", 7), signing.verify(token));
     }
 
     @Test
@@ -62,7 +62,7 @@ class TokenKeysTest {
         // Made with another library: {"username":"alice","revision":7}, no end.
         var foreign =
                 "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJ1c2VybmFtZSI6ImFsaWNlIiwicmV2aXNpb24iOjd9.eQaOTMd9xSfiZ5TJwvt3S_jZbZKqdvsyc1N6b4Iysvs";
-        assertEquals(new AuthInfo("alice", 7), read("HS256", "", "secret").check(foreign));
+        assertEquals(new AuthInfo("alice", 7), read("HS256", "", "secret").verify(foreign));
     }
 
     @Test
