@@ -4,7 +4,7 @@
   <parent><groupId>io.actd</groupId><artifactId>actd-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>actd-persistence</artifactId>
   <name>actd persistence</name>
-  <description>What survives a restart: the WAL, snapshots, the MVCC store on LevelDB</description>
+  <description>Durable state: the WAL, snapshots, the MVCC store and the state machine</description>
 
   <properties><test.jvms>3</test.jvms></properties>
 
@@ -16,7 +16,7 @@
     <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-linux64</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency> <!-- members are stored as JSON -->
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency> <!-- the cache of pairs -->
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency> <!-- the key-value cache -->
     <dependency><groupId>io.actd</groupId><artifactId>actd-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -43,7 +43,7 @@
 
   <profiles>
     <profile>
-      <!-- The jar without a classifier has the native code for all other machines. -->
+      <!-- The jar without a classifier has the native code for all other platforms. -->
       <id>rocksdb-elsewhere</id>
       <activation><os><arch>!amd64</arch></os></activation>
       <dependencies><dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency></dependencies>

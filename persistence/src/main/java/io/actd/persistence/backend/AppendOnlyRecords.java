@@ -5,10 +5,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows whose keys only grow, as those of new revisions do: an append costs one comparison and no tree.
+ * Buffered records whose keys only increase, as those of new revisions do. An append costs one comparison and needs no
+ * tree.
  *
- * <p>One writer, any readers: a row is written into the array before {@code size} is raised, and slots below
- * {@code size} never change. A larger array begins with the same rows, so either array serves a reader.
+ * <p>One writer, any number of readers. A record is stored in the array before {@code size} is incremented, and slots
+ * below {@code size} never change. A grown array starts with the same records, so a reader may use either array.
  */
 final class AppendOnlyRecords {
     private static final int INITIAL_CAPACITY = 16;
@@ -17,7 +18,7 @@ final class AppendOnlyRecords {
     private volatile byte[][] records = new byte[2 * INITIAL_CAPACITY][];
     private volatile int size;
 
-    /** False, and nothing done, if the key is not above all others. Writer only. */
+    /** Appends a record, or returns false if its key is not greater than all others. Writer only. */
     boolean append(byte[] key, byte[] value) {
         int n = size;
         var current = records;

@@ -3,65 +3,74 @@ package io.actd.persistence.backend;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage engine: buckets of rows sorted by unsigned bytes. All methods may be called from any thread; a failure is
- * an {@link java.io.UncheckedIOException} and stops the member. Use after {@link #close} is a
- * {@link BackendClosedException}.
+ * Durable storage: buckets of records sorted by their keys as unsigned bytes.
+ *
+ * <p>Thread-safe. An I/O failure is thrown as {@link java.io.UncheckedIOException} and stops the member. Any use after
+ * {@link #close} throws {@link BackendClosedException}.
  */
 public interface Backend extends AutoCloseable {
+    /** Returns the value of a key, or null if there is none. */
     byte @Nullable [] get(Bucket bucket, byte[] key);
 
-    /** Rows with {@code from <= key < to} ({@code to} null: to the end), as of this call. Must be closed. */
+    /**
+     * Returns the records with {@code from <= key < to} as of this call; a null {@code to} means no upper bound. The
+     * cursor must be closed.
+     */
     Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to);
 
-    /** All rows as of this call, for several scans. Must be closed. */
+    /** Returns a point-in-time view of all buckets, for several consistent scans. The view must be closed. */
     View view();
 
     /**
-     * Writes all rows or none. With {@code sync}, returns only when they and all before them are durable. A change or removal of an
-     * older row of bucket {@code key} needs a batch of its own: it may become durable without the rows of other buckets.
+     * Writes a batch atomically. With {@code sync}, returns only when this batch and all earlier ones are durable.
+     *
+     * <p>An update or deletion of an existing record in bucket {@code key} needs a separate batch, because it may
+     * become durable without the records of other buckets.
      */
     void write(WriteBatch batch, boolean sync);
 
     /**
-     * Writes new rows of bucket {@code key} ahead of the batch to which they belong. {@link #get} and {@link #scan} find them at once.
-     * They become part of {@link #view views}, and survive a restart, only with the next {@link #write} of a row that sorts behind
-     * them.
+     * Writes new records of bucket {@code key} ahead of the batch to which they belong. {@link #get} and {@link #scan}
+     * see them immediately. They appear in {@link #view views}, and survive a restart, only after the next
+     * {@link #write} of a record with a greater key.
      *
-     * @param records ascending, and behind all stored rows of the bucket
-     * @return false if this engine cannot do that; it has then written nothing
+     * @param records in ascending order, and greater than all stored keys of the bucket
+     * @return false if this backend does not support staging, in which case nothing was written
      */
     default boolean stage(WriteBatch records) {
         return false;
     }
 
-    /** Bytes on disk; may lag behind by about a second. */
+    /** Returns the size on disk in bytes. The value may be about a second old. */
     long sizeBytes();
 
     /**
-     * Gives the space of rows that were removed from {@code from} to {@code to} back to the file system. Syncs wait until it has
-     * ended, so the range should be small.
+     * Returns the space of deleted records between {@code from} and {@code to} to the file system. Syncs block until it
+     * completes, so the range should be small.
      */
     void reclaim(Bucket bucket, byte[] from, byte[] to);
 
-    /** Waits for open cursors and views, then closes. */
+    /** Waits for open cursors and views, then closes the backend. */
     @Override
     void close();
 
-    /** All rows at one moment. */
+    /** A point-in-time view of all buckets. */
     interface View extends AutoCloseable {
-        /** As {@link Backend#scan}, as of the moment of the view. */
+        /** Like {@link Backend#scan}, as of the creation of the view. */
         Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to);
 
         @Override
         void close();
     }
 
-    /** A position in sorted rows; starts before the first. One thread at a time. */
+    /** Iterates over sorted records, starting before the first. Not thread-safe. */
     interface Cursor extends AutoCloseable {
-        /** Moves on; false at the end. */
+        /** Advances to the next record; returns false if there is none. */
         boolean next();
 
-        /** Moves forward, so that {@link #next} finds the first row at or behind {@code key}. Never goes back. */
+        /**
+         * Skips forward, so that {@link #next} finds the first record at or after {@code key}. Never moves backward.
+         */
         void seek(byte[] key);
 
         byte[] key();

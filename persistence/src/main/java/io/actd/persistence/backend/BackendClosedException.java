@@ -1,12 +1,13 @@
 package io.actd.persistence.backend;
 
 /**
- * Thrown by calls to an engine that closes or is closed. If the store was replaced meanwhile, the same read works on the new
- * store.
+ * Thrown by a backend that is closing or closed. If a snapshot has replaced the store, the read can be retried on the
+ * new store.
  */
 public final class BackendClosedException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with a fixed message. */
     public BackendClosedException() {
         super("the backend is closed");
     }

@@ -5,28 +5,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens the engines of a member, each in a directory of its own. */
+/** Opens the backends of a member, each in a separate directory. */
 @FunctionalInterface
 public interface BackendFactory {
-    /** The engine of a real member. */
+    /** Opens production backends, and detects or chooses the storage engine. */
     BackendFactory NATIVE = of(Optional.empty());
 
-    /** The same for a tool that fills a new store and has the disk to itself. */
+    /** Like {@link #NATIVE}, for a tool that bulk-loads a new store and does not share the disk. */
     BackendFactory BULK_LOAD =
             (directory, environment) -> SplitBackend.open(directory, environment, Optional.empty(), true);
 
-    /** @param engine empty: the library that made the store; for a new store, the best library for this machine */
+    /**
+     * Returns a factory of production backends.
+     *
+     * @param engine if empty, the engine that created the store, or the platform's default for a new store
+     */
     static BackendFactory of(Optional<StorageEngine> engine) {
         return (directory, environment) -> SplitBackend.open(directory, environment, engine, false);
     }
 
     /**
-     * Opens the engine in a directory, which must exist, or makes a new one there. Blocking I/O; may be called again for the same
-     * directory once the engine before was closed.
+     * Opens the backend in an existing directory, or creates one there. Blocking I/O. The same directory may be opened
+     * again once its previous backend is closed.
      */
     Backend open(Path directory, Environment environment);
 
-    /** Removes a closed engine with its directory; missing is fine. Blocking I/O. */
+    /** Deletes a closed backend and its directory, if it exists. Blocking I/O. */
     default void delete(Path directory, Environment environment) throws IOException {
         environment.disk().delete(directory);
     }

@@ -3,7 +3,7 @@ package io.actd.persistence.backend;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The buckets of etcd's backend (spec FM-64), in the order of their names, which is the order of hashing. */
+/** The buckets of etcd's backend (spec FM-64), sorted by name, which is the order in which they are hashed. */
 public enum Bucket {
     ALARM(1, "alarm"),
     AUTH(2, "auth"),
@@ -28,12 +28,15 @@ public enum Bucket {
         this.bucketName = name.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The number of the bucket in copies of the store, and the first byte of its keys in LevelDB. From 1 on; must never change. */
+    /**
+     * Returns the number that identifies the bucket in snapshots and prefixes its keys in LevelDB. Starts at 1 and must
+     * never change.
+     */
     public byte number() {
         return number;
     }
 
-    /** The bucket of that number, null if there is none. */
+    /** Returns the bucket with that number, or null if there is none. */
     public static @Nullable Bucket ofNumber(byte number) {
         for (var bucket : ALL) {
             if (bucket.number == number) return bucket;
@@ -41,7 +44,7 @@ public enum Bucket {
         return null;
     }
 
-    /** The name as hashed and stored; not to be modified. */
+    /** Returns the name as it is hashed and stored. The array must not be modified. */
     public byte[] bucketName() {
         return bucketName;
     }

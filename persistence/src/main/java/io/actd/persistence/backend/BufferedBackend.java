@@ -11,16 +11,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write buffer in front of an engine. Applied rows live here until they are flushed as one synced batch together
- * with the consistent index that covers them, so a crash loses a suffix of applied commands, never a hole; the log
- * replays that suffix. Reads see buffered rows at once.
+ * A write buffer in front of a {@link Backend}. Applied records stay here until they are flushed in one synced batch,
+ * together with the consistent index that covers them. A crash therefore loses a suffix of the applied commands and
+ * never leaves a gap; the WAL replays that suffix. Reads see buffered records immediately.
  *
- * <p>One writer thread ({@link #put}, {@link #delete}, {@link #beginFlush}); reads and {@link Flush#run} on any thread.
- * Key and value arrays are kept, not copied: they must not be modified afterwards.
+ * <p>One writer thread calls {@link #put}, {@link #delete} and {@link #beginFlush}. Reads and {@link Flush#run} may run
+ * on any thread. Key and value arrays are retained, not copied, and must not be modified afterwards.
  */
 public final class BufferedBackend implements AutoCloseable {
-    // Reads look for a row in `pending`, then in `flushing`, then in the engine. A flush reaches the engine before its
-    // layer is dropped here, so a reader that takes the layers first and asks the engine later misses nothing.
+    // A read checks `pending`, then `flushing`, then the delegate. A flush reaches the delegate before its buffer is
+    // dropped here, so a reader that loads the buffers first and queries the delegate afterwards misses nothing.
     private static final class Buffers {
         private final WriteBuffer pending;
         private final @Nullable Flush flushing;
@@ -37,20 +37,24 @@ public final class BufferedBackend implements AutoCloseable {
     private final Failpoints failpoints;
     private volatile Buffers buffers = new Buffers(new WriteBuffer(), null);
 
+    /** Wraps an open backend and takes ownership of it. */
     public BufferedBackend(Backend delegate, Failpoints failpoints) {
         this.delegate = delegate;
         this.failpoints = failpoints;
     }
 
+    /** Buffers a put. Writer thread only. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
-        // An empty array of the caller must not be mistaken for the mark of a deletion.
+        // The caller's empty array must not be mistaken for the deletion sentinel.
         buffers.pending.put(bucket, key, value == WriteBuffer.DELETED ? new byte[0] : value);
     }
 
+    /** Buffers a deletion. Writer thread only. */
     public void delete(Bucket bucket, byte[] key) {
         buffers.pending.put(bucket, key, WriteBuffer.DELETED);
     }
 
+    /** Returns the latest value of a key, buffered or stored, or null if there is none. */
     public byte @Nullable [] get(Bucket bucket, byte[] key) {
         var current = buffers;
         var value = current.pending.get(bucket, key);
@@ -59,18 +63,21 @@ public final class BufferedBackend implements AutoCloseable {
         return value == WriteBuffer.DELETED ? null : value;
     }
 
-    /** As {@link Backend#scan}, buffered rows included; rows buffered during the scan may or may not be seen. */
+    /**
+     * Like {@link Backend#scan}, including buffered records. Records buffered during the scan may or may not be
+     * visible.
+     */
     public Backend.Cursor scan(Bucket bucket, byte[] from, byte @Nullable [] to) {
         while (true) {
             var current = buffers;
             var storedRecords = delegate.scan(bucket, from, to);
-            // If a flush ended in between, the engine is newer than the layers taken, which would override it.
+            // If a flush completed in between, the delegate is newer than these buffers, which would shadow it.
             if (current == buffers) return merge(current, storedRecords, bucket, from, to);
             storedRecords.close();
         }
     }
 
-    /** Passes each key and value of a bucket to {@code action}, in order. */
+    /** Passes each key and value of a bucket to {@code action}, in key order. */
     public void forEach(Bucket bucket, BiConsumer<byte[], byte[]> action) {
         try (var cursor = scan(bucket, new byte[0], null)) {
             while (cursor.next()) action.accept(cursor.key(), cursor.value());
@@ -88,16 +95,16 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /**
-     * The rows as of the last finished flush: the state after some applied command, its consistent index included. For
-     * copies of the store and for hashes.
+     * Returns a view of the last completed flush: the state after some applied command, including its consistent index.
+     * Used for snapshots and hashes. The view must be closed.
      */
     public Backend.View flushedView() {
         return delegate.view();
     }
 
     /**
-     * CRC-32C over all buckets, buffered rows included (spec FM-74, FM-77); rows that differ between equal members are left
-     * out. Blocking I/O.
+     * Computes the CRC-32C of all buckets, including buffered records (spec FM-74, FM-77). Skips records that differ
+     * between members with equal state. Blocking I/O.
      */
     public int hash() {
         var crc = new CRC32C();
@@ -118,12 +125,12 @@ public final class BufferedBackend implements AutoCloseable {
         return UNHASHED_META.contains(new String(key, US_ASCII));
     }
 
-    /** Bytes of heap that the rows waiting to be flushed take. */
+    /** Returns the heap used by records that are not flushed yet, in bytes. */
     public long bufferedBytes() {
         return sum(WriteBuffer::heapBytes);
     }
 
-    /** Engine size plus what is buffered. */
+    /** Returns the size on disk plus the size of the buffered records, in bytes. */
     public long sizeBytes() {
         return delegate.sizeBytes() + sum(WriteBuffer::bytes);
     }
@@ -135,9 +142,9 @@ public final class BufferedBackend implements AutoCloseable {
     }
 
     /**
-     * Moves the buffered revisions to the engine in the middle of a command, so that a large command needs no large buffer. They
-     * are {@link Backend#stage staged}: a crash before the next flush still loses the whole command. The caller must buffer at least
-     * one more revision before that flush. Writer thread; blocking I/O.
+     * Moves the buffered revisions to the backend in the middle of a command, so that a large command needs no large
+     * buffer. They are {@link Backend#stage staged}: a crash before the next flush still loses the whole command. The
+     * caller must buffer at least one more revision before that flush. Writer thread only; blocking I/O.
      */
     public void spill() {
         var inFlight = buffers.flushing;
@@ -154,30 +161,35 @@ public final class BufferedBackend implements AutoCloseable {
         buffers = new Buffers(others, null);
     }
 
-    /** As {@link Backend#reclaim}. Blocking I/O. */
+    /** See {@link Backend#reclaim}. Blocking I/O. */
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         delegate.reclaim(bucket, from, to);
     }
 
     /**
-     * Cuts the buffer between two commands: everything so far goes into the returned flush. At most one flush is under
-     * way; null if nothing is buffered.
+     * Moves everything buffered so far into a flush batch. Must be called between two commands.
+     *
+     * @return null if nothing is buffered
+     * @throws IllegalStateException if the previous flush has not completed
      */
     public @Nullable Flush beginFlush() {
         var current = buffers;
-        if (current.flushing != null) throw new IllegalStateException("the flush before has not ended");
+        if (current.flushing != null) throw new IllegalStateException("the previous flush has not completed");
         if (current.pending.isEmpty()) return null;
         var flush = new Flush(current.pending);
         buffers = new Buffers(new WriteBuffer(), flush);
         return flush;
     }
 
-    /** Writes to the engine without the buffer, synced. Only for rows that are surely flushed already, as in a compaction. */
+    /**
+     * Writes and syncs a batch, bypassing the buffer. Only for records that are known not to be buffered, as in a
+     * compaction.
+     */
     public void writeThrough(WriteBatch batch) {
         delegate.write(batch, true);
     }
 
-    /** Flushes what is buffered (writer thread), then closes the engine. */
+    /** Flushes the buffer, then closes the backend. Writer thread only. */
     @Override
     public void close() {
         var inFlight = buffers.flushing;
@@ -187,12 +199,12 @@ public final class BufferedBackend implements AutoCloseable {
         delegate.close();
     }
 
-    /** Closes the engine and forgets what is buffered: for a store that another one replaced. */
+    /** Closes the backend without flushing, for a store that a snapshot has replaced. */
     public void discard() {
         delegate.close();
     }
 
-    /** A cut of the buffer on its way to the engine. */
+    /** A batch of buffered records that is being written to the backend. */
     public final class Flush implements Runnable {
         private final WriteBuffer buffer;
         private boolean done;
@@ -201,7 +213,7 @@ public final class BufferedBackend implements AutoCloseable {
             this.buffer = buffer;
         }
 
-        /** Writes and syncs; afterwards the rows are served by the engine. A second call does nothing. */
+        /** Writes and syncs the batch; afterwards the backend serves its records. Idempotent. */
         @Override
         public synchronized void run() {
             if (done) return;
@@ -209,7 +221,7 @@ public final class BufferedBackend implements AutoCloseable {
             delegate.write(buffer.toBatch(), true);
             failpoints.hit("backend-after-flush");
             done = true;
-            // The writer begins no other flush while this one is set, so no other thread replaces the layers now.
+            // The writer cannot begin another flush while this one is set, so no other thread replaces the buffers now.
             buffers = new Buffers(buffers.pending, null);
         }
     }

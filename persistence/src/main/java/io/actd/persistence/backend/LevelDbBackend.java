@@ -26,33 +26,36 @@ import org.iq80.leveldb.WriteOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database of a real member: one LevelDB in a directory, each bucket under a prefix of one byte; or one RocksDB, which descends
- * from it and is used by the same calls.
+ * A {@link Backend} on one LevelDB database, in which each bucket has a one-byte key prefix. It also runs on RocksDB,
+ * through an adapter to LevelDB's API.
  *
- * <p>Not compressed: the CPU is worth more than the disk here, and the quota (spec MT-5) should count what clients sent.
- * Durability rests on every write being synced: LevelDB does not sync the log file it leaves when it starts the next one, so a
- * synced write covers only those before it in the same file. Writes without sync that came before are first made tables, which
- * LevelDB syncs.
+ * <p>Compression is off: CPU is scarcer than disk space here, and the quota (spec MT-5) should count what clients sent.
+ * Durability relies on syncing every write. LevelDB does not sync a log file when it switches to the next one, so a
+ * synced write covers only earlier writes in the same file. Earlier unsynced writes are therefore flushed to tables
+ * first, which LevelDB does sync.
  *
- * <p>LevelDB writes its log and its tables through memory maps without reserving disk space: when the space ends, a signal kills
- * the process. So before each opening and each write this class checks that there is space for it, and for the compaction that it
- * may set off.
+ * <p>LevelDB writes its log and tables through memory maps without reserving disk space, so a full disk kills the
+ * process with a signal. Before each open and each write, this class checks that there is space for it and for the
+ * compaction that it may trigger.
  */
 public final class LevelDbBackend implements Backend {
     private static final int WRITE_BUFFER_BYTES = 4 << 20;
     private static final long BLOCK_CACHE_BYTES = 32 << 20;
 
-    /** Unsynced rows become a table at this size: the sync of a larger table would block the disk for other processes. */
+    /**
+     * Unsynced records are flushed to a table at this size. Syncing a larger table would stall the disk for other
+     * processes.
+     */
     private static final int UNSYNCED_TABLE_BYTES = 2 << 20;
 
     /**
-     * Space that must be free besides the bytes to write: level 0 as it is when a compaction of it begins (four tables, each a
-     * full write buffer), written once more before the old tables go; as much as it overlaps of level 1 (10 MB); the write buffer
-     * that is made a table meanwhile. The buffers count twice: a store has two databases, which take turns at compacting.
+     * The free space required in addition to the bytes to write. It covers a rewrite of level 0 at the start of a
+     * compaction (four tables of one write buffer each), the overlapping part of level 1 (10 MB), and the write buffer
+     * that is flushed meanwhile. The buffers count twice, because a store has two databases that compact alternately.
      */
     static final long SPACE_FOR_COMPACTION_BYTES = 2 * 5L * WRITE_BUFFER_BYTES + (16L << 20);
 
-    /** A database up to this size is merged in one step. */
+    /** A database up to this size is compacted as a whole. */
     private static final long SMALL_BYTES = 4L * WRITE_BUFFER_BYTES;
 
     private static final byte[] BEFORE_ALL_KEYS = {0};
@@ -73,11 +76,11 @@ public final class LevelDbBackend implements Backend {
 
     private volatile List<String> syncedLogs = List.of();
 
-    /** Whether rows may have been removed since all tables were merged. */
+    /** Whether records may have been deleted since all tables were last merged. */
     private volatile boolean hasDeletions = true;
 
     private long tableBytes = UNSYNCED_TABLE_BYTES;
-    /** Bytes that are only in LevelDB's log and not synced. Used only by the thread that writes without sync. */
+    /** Unsynced bytes that are only in LevelDB's log. Used only by the thread that writes without sync. */
     private long unsyncedBytes;
 
     private LevelDbBackend(StorageEngine engine, DB db, File directory, Clock clock, Disk disk, Duration closeTimeout) {
@@ -90,14 +93,14 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * Opens or creates; the parent directory must exist. One process at a time.
+     * Opens or creates a database. The parent directory must exist, and only one process may have the database open.
      *
-     * <p>LevelDB begins a new manifest and renames {@code CURRENT} to it, and does not sync the directory after that: if the
-     * power failed, an older manifest would count. The name of the first manifest is never synced, so a new store could then not
-     * be opened.
+     * <p>LevelDB starts a new manifest and points {@code CURRENT} at it by a rename, but does not sync the directory.
+     * After a power loss an older manifest would be used, and a new store could not be opened at all. This method syncs
+     * the directory.
      *
-     * @param disk asked for the space that is left and to sync the directory, nothing else
-     * @param requested empty: the library that made the store; for a new store, the best library for this machine
+     * @param disk used only to query free space and to sync the directory
+     * @param requested if empty, the engine that created the store, or the platform's default for a new store
      */
     static LevelDbBackend open(Path directory, Clock clock, Disk disk, Optional<StorageEngine> requested) {
         var creator = StorageEngine.of(directory.toFile());
@@ -109,7 +112,7 @@ public final class LevelDbBackend implements Backend {
         return open(directory, clock, disk, CLOSE_TIMEOUT, engine, engine::open);
     }
 
-    /** Opens a store with the library that made it. */
+    /** Opens or creates a database, and detects its storage engine. */
     public static LevelDbBackend open(Path directory, Clock clock, Disk disk) {
         return open(directory, clock, disk, Optional.empty());
     }
@@ -132,7 +135,7 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    /** Opens or creates another database with the same library. */
+    /** Opens or creates another database with the same storage engine. */
     LevelDbBackend openSibling(Path other) {
         try {
             disk.createDirectories(other);
@@ -153,7 +156,7 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    /** "No space left", as an operating system would say it; it would say it too late. */
+    /** Fails with the operating system's "No space left" message before LevelDB can run out of space. */
     private static void requireSpace(Disk disk, Path directory, long bytes) throws IOException {
         long usable = disk.usableBytes(directory.resolveSibling("."));
         if (usable < bytes) {
@@ -162,7 +165,10 @@ public final class LevelDbBackend implements Backend {
         }
     }
 
-    /** For a store that has the disk to itself: LevelDB decides when it makes tables, until a write is synced. */
+    /**
+     * For a store that does not share the disk: lets LevelDB decide when to flush its memtable, until a write is
+     * synced.
+     */
     LevelDbBackend forBulkLoad() {
         tableBytes = Long.MAX_VALUE;
         return this;
@@ -232,7 +238,7 @@ public final class LevelDbBackend implements Backend {
                         nativeBatch.put(key, value);
                     }
                 }
-                // Once in the log, once in a table.
+                // The bytes are written twice: to the log and to a table.
                 requireSpace(disk, directory.toPath(), SPACE_FOR_COMPACTION_BYTES + 2 * bytes);
                 if (sync && unsyncedBytes > 0) flushMemtable();
                 if (sync && bytes >= WRITE_BUFFER_BYTES && engine == StorageEngine.LEVELDB) writeAsTable(nativeBatch);
@@ -249,8 +255,9 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * Makes a batch durable that fills a table by itself. LevelDB deletes its log before the system has written it, so the disk
-     * gets the rows once instead of twice. Only the deleted log shows that the table was made.
+     * Durably writes a batch that fills a table by itself. LevelDB deletes its log before the kernel has written it
+     * back, so the disk receives the records once instead of twice. The deleted log is the only evidence that the table
+     * was written.
      */
     private synchronized void writeAsTable(org.iq80.leveldb.WriteBatch nativeBatch) throws IOException {
         db.write(nativeBatch, new WriteOptions().sync(false));
@@ -259,7 +266,10 @@ public final class LevelDbBackend implements Backend {
         if (!Collections.disjoint(unsynced, logs())) throw new IOException("cannot make a table in " + directory);
     }
 
-    /** LevelDB does not sync the directory when it begins a log file. Without its name, the rows in that file would be lost. */
+    /**
+     * LevelDB does not sync the directory when it creates a log file. If the name were lost, so would be the records in
+     * the file.
+     */
     private void syncLogNames() throws IOException {
         var logs = logs();
         if (syncedLogs.containsAll(logs)) return;
@@ -274,8 +284,8 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * Compacting a range without rows writes the write buffer to a table and does nothing else. LevelDB does not report a failure
-     * here, but then it refuses every later write.
+     * Compacting an empty range only flushes the memtable to a table. LevelDB does not report a failure here, but
+     * rejects every later write.
      */
     private void flushMemtable() throws IOException {
         db.compactRange(AFTER_ALL_KEYS, AFTER_ALL_KEYS);
@@ -295,7 +305,7 @@ public final class LevelDbBackend implements Backend {
         return bytes;
     }
 
-    /** Does nothing if there is not enough space: rows are written anew before the old ones are deleted. */
+    /** Does nothing if disk space is low, because records are rewritten before the old tables are deleted. */
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {
         this.<@Nullable Object>guarded(() -> {
@@ -313,13 +323,14 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * LevelDB rewrites a table of the lowest level only if a newer table overlaps it. So a row and its removal from the same write
-     * buffer can stay for ever, which matters under a small quota. Two removals of keys outside all buckets overlap every table.
+     * LevelDB rewrites a bottom-level table only if a newer table overlaps it. A record and its deletion from the same
+     * memtable can therefore stay forever, which matters under a small quota. Deleting two keys outside all buckets
+     * creates a table that overlaps every other one.
      */
     private void mergeAllTables() throws IOException {
         hasDeletions = false;
         try (var ends = db.createWriteBatch()) {
-            synchronized (this) { // no batch may follow one that is not synced: see LevelDbLogVerifier
+            synchronized (this) { // no batch may follow an unsynced one: see LevelDbLogVerifier
                 db.write(ends.delete(BEFORE_ALL_KEYS).delete(AFTER_ALL_KEYS), new WriteOptions().sync(true));
             }
         }
@@ -328,8 +339,10 @@ public final class LevelDbBackend implements Backend {
     }
 
     /**
-     * Waits for open cursors and views. If some stay open for too long LevelDB is left as it is, which loses nothing
-     * that was synced, and the caller is told by an {@link IllegalStateException}.
+     * Waits for open cursors and views, then closes the database.
+     *
+     * @throws IllegalStateException if some are still open after the timeout. The database then stays open, which loses
+     *     no synced write
      */
     @Override
     public void close() {
@@ -359,7 +372,7 @@ public final class LevelDbBackend implements Backend {
     private static UncheckedIOException wrapFailure(String where, Exception e) {
         var reason = where + ": " + e.getMessage();
         var message = String.valueOf(e.getMessage());
-        // LevelDB reports a table with a damaged footer as an invalid argument.
+        // LevelDB reports a table with a corrupt footer as an invalid argument.
         boolean corrupt = message.contains("Corruption") || message.contains("not an sstable");
         return new UncheckedIOException(reason, corrupt ? LevelDbLogVerifier.corruption(reason) : new IOException(e));
     }
@@ -427,7 +440,7 @@ public final class LevelDbBackend implements Backend {
                 key = Arrays.copyOfRange(record.getKey(), 1, record.getKey().length);
                 value = record.getValue();
                 return true;
-            } catch (RuntimeException e) { // also around what LevelDB says, by which it should be known
+            } catch (RuntimeException e) { // the iterator wraps LevelDB's errors, including corruption, in plain RuntimeExceptions
                 throw wrapFailure(e);
             }
         }
@@ -444,12 +457,12 @@ public final class LevelDbBackend implements Backend {
 
         @Override
         public byte[] key() {
-            return Objects.requireNonNull(key, "no row");
+            return Objects.requireNonNull(key, "no current record");
         }
 
         @Override
         public byte[] value() {
-            return Objects.requireNonNull(value, "no row");
+            return Objects.requireNonNull(value, "no current record");
         }
 
         @Override

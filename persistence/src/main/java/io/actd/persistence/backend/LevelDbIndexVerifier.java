@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies the checksum of each table's index block. The LevelDB in leveldbjni 1.8 verifies only data blocks, so with a damaged
- * index it misses rows without an error. Format: {@code doc/table_format.md} of LevelDB.
+ * Verifies the checksum of each table's index block. The LevelDB in leveldbjni 1.8 verifies only data blocks, so with a
+ * corrupt index it silently misses records. Format: {@code doc/table_format.md} of LevelDB.
  */
 final class LevelDbIndexVerifier {
     private static final Pattern TABLE_NUMBER = Pattern.compile("(?md)^ (\\d+):\\d+\\['");
@@ -24,8 +24,10 @@ final class LevelDbIndexVerifier {
     private LevelDbIndexVerifier() {}
 
     /**
+     * Verifies all live tables.
+     *
      * @param tables the property {@code leveldb.sstables} of the open database
-     * @throws IOException if a table is damaged or cannot be read
+     * @throws IOException if a table is corrupt or cannot be read
      */
     static void check(Disk disk, Path directory, String tables) throws IOException {
         for (var table = TABLE_NUMBER.matcher(tables); table.find(); ) {
@@ -34,7 +36,7 @@ final class LevelDbIndexVerifier {
                 if (!isIntact(file))
                     throw LevelDbLogVerifier.corruption(path + " is damaged: its index has a wrong checksum");
             } catch (NoSuchFileException merged) {
-                // LevelDB has compacted the table meanwhile. It reports a table that is really lost.
+                // LevelDB has compacted the table in the meantime. It detects a table that is really missing by itself.
             }
         }
     }

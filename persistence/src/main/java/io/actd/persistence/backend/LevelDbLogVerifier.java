@@ -11,11 +11,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the logs of a LevelDB before LevelDB opens them. LevelDB skips a wrong record, as if a crash had torn it, and reads on
- * behind it: a batch in the middle would be lost without notice.
+ * Verifies LevelDB's logs before LevelDB opens them. LevelDB skips an invalid record as if a crash had torn it, and
+ * continues after it, so a batch in the middle would be lost silently.
  *
- * <p>Each batch is synced before the next is written. So a crash can tear the last one only, which the member's own log replays;
- * if another batch begins behind a wrong record, that is damage. Format: {@code doc/log_format.md} of LevelDB.
+ * <p>Each batch is synced before the next is written. A crash can therefore tear only the last batch, which the
+ * member's WAL replays. If another batch starts after an invalid record, the log is corrupt. Format:
+ * {@code doc/log_format.md} of LevelDB.
  */
 final class LevelDbLogVerifier {
     static final String SUFFIX = ".log";
@@ -35,7 +36,11 @@ final class LevelDbLogVerifier {
         this.path = path;
     }
 
-    /** @throws IOException if a log is damaged, with file and offset, or can not be read */
+    /**
+     * Verifies all logs in a directory.
+     *
+     * @throws IOException if a log cannot be read or is corrupt; the message has the file and the offset
+     */
     static void check(Disk disk, Path directory) throws IOException {
         for (var name : disk.list(directory)) {
             if (!name.endsWith(SUFFIX)) continue;
@@ -68,7 +73,7 @@ final class LevelDbLogVerifier {
                 throw corruption(path + " is damaged at byte " + firstInvalidOffset
                         + ": a batch begins behind it at byte " + (start + at) + ", so no crash has torn it");
             }
-            // Behind a wrong record the next one may begin at any byte.
+            // After an invalid record, the next one may start at any byte.
             at += valid ? HEADER_BYTES + payloadBytes(at) : 1;
         }
     }
@@ -81,7 +86,7 @@ final class LevelDbLogVerifier {
         return block.getInt(at) == maskedCrc(crc);
     }
 
-    /** As LevelDB stores a checksum. */
+    /** Returns the checksum in the masked form that LevelDB stores. */
     static int maskedCrc(CRC32C crc) {
         int value = (int) crc.getValue();
         return (value >>> 15 | value << 17) + CRC_MASK;

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor over a sorted map in memory; rows whose value {@code visible} answers with null are passed over. */
+/** A cursor over a sorted in-memory map. Skips entries for which {@code visible} returns null. */
 public final class MapCursor<V> implements Backend.Cursor {
     private final ConcurrentNavigableMap<byte[], V> records;
     private final byte @Nullable [] to;
@@ -19,7 +19,10 @@ public final class MapCursor<V> implements Backend.Cursor {
     private byte @Nullable [] value;
     private boolean closed;
 
-    /** {@code onClose} runs once. */
+    /**
+     * Creates a cursor over {@code from <= key < to}; a null {@code to} means no upper bound. {@code onClose} runs
+     * once.
+     */
     public MapCursor(
             ConcurrentNavigableMap<byte[], V> records,
             byte[] from,
@@ -58,12 +61,12 @@ public final class MapCursor<V> implements Backend.Cursor {
 
     @Override
     public byte[] key() {
-        return Objects.requireNonNull(key, "no row");
+        return Objects.requireNonNull(key, "no current record");
     }
 
     @Override
     public byte[] value() {
-        return Objects.requireNonNull(value, "no row");
+        return Objects.requireNonNull(value, "no current record");
     }
 
     @Override

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Merges several cursors into a single ascending one. Of equal keys the earlier source wins; deleted rows are hidden. */
+/**
+ * Merges several cursors into one ascending cursor. For equal keys the earlier source wins. Deleted records are hidden.
+ */
 final class MergeCursor implements Backend.Cursor {
     private static final class Source {
         private final Backend.Cursor cursor;
@@ -30,7 +32,7 @@ final class MergeCursor implements Backend.Cursor {
     private @Nullable Source current;
     private boolean started;
 
-    /** Takes over the sources; newest first. */
+    /** Takes ownership of the cursors. */
     MergeCursor(List<Backend.Cursor> newestFirst) {
         newestFirst.forEach(cursor -> sources.add(new Source(cursor)));
     }
@@ -76,18 +78,19 @@ final class MergeCursor implements Backend.Cursor {
             source.cursor.seek(key);
             source.advance();
         }
-        // All sources stand at or behind the key: the next row is the smallest of theirs, and no source must move.
+        // All sources are at or after the key: the next record is the smallest of theirs, and no source needs to
+        // advance.
         current = null;
     }
 
     @Override
     public byte[] key() {
-        return Objects.requireNonNull(Objects.requireNonNull(current, "no row").head);
+        return Objects.requireNonNull(Objects.requireNonNull(current, "no current record").head);
     }
 
     @Override
     public byte[] value() {
-        return Objects.requireNonNull(current, "no row").cursor.value();
+        return Objects.requireNonNull(current, "no current record").cursor.value();
     }
 
     @Override

@@ -5,19 +5,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the calls inside a native resource, so that it is freed only when none is left: a native call after that would crash the
- * process.
+ * Counts the active uses of a native resource, so that it is freed only when none is left. A native call after that
+ * would crash the process.
  */
 final class NativeResourceGuard {
-    // Each use holds one permit; the end takes them all and never gives them back.
+    // Each use holds one permit. {@link #close} acquires all of them and never releases them.
     private static final int ALL = Integer.MAX_VALUE;
 
     private final Semaphore permits = new Semaphore(ALL);
     private volatile boolean closing;
 
-    /** Begins a use, or throws if the end has begun. */
+    /** Starts a use, or throws {@link BackendClosedException} if closing has begun. */
     void enter() {
-        // The second test is the one that counts; the first keeps new uses from delaying the end.
+        // The permit is what makes this safe; the flag only keeps new uses from delaying the close.
         if (closing || !permits.tryAcquire()) throw new BackendClosedException();
     }
 
@@ -26,9 +26,10 @@ final class NativeResourceGuard {
     }
 
     /**
-     * Refuses new uses and waits for the present ones. True if none is left; false if it had been called before.
+     * Rejects new uses and waits for the active ones.
      *
-     * @throws IllegalStateException if some still are after {@code timeout}: then nothing may be freed
+     * @return true if the resource may be freed now, false if this method was called before
+     * @throws IllegalStateException if uses remain after {@code timeout}; nothing may be freed then
      */
     boolean close(Duration timeout) {
         synchronized (this) {

@@ -21,9 +21,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WALRecoveryMode;
 
-/** RocksDB, a descendant of LevelDB, by the calls of LevelDB. Native parts live as long as the objects around them are open. */
+/** Adapts RocksDB to LevelDB's Java API. Native resources live until their wrappers are closed. */
 final class RocksDbAdapter implements DB {
-    /** Both come with RocksDB's own logs of what it does. */
+    /** This and the next limit apply to RocksDB's info logs. */
     private static final int LOG_FILES = 2;
 
     private static final long LOG_BYTES = 1 << 20;
@@ -38,7 +38,11 @@ final class RocksDbAdapter implements DB {
         this.cache = cache;
     }
 
-    /** @throws DBException if a file is damaged, another process has it open, or the disk fails */
+    /**
+     * Opens or creates a database.
+     *
+     * @throws DBException if a file is corrupt, another process has the database open, or the disk fails
+     */
     static DB open(File directory, Options requested) {
         RocksDB.loadLibrary();
         var cache = new LRUCache(requested.cacheSize());
@@ -47,7 +51,7 @@ final class RocksDbAdapter implements DB {
                 .setWriteBufferSize(requested.writeBufferSize())
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache))
-                // A crash can tear the last batch only; what is wrong before it is damage.
+                // A crash can tear only the last batch; an invalid record before it is corruption.
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setMaxOpenFiles(requested.maxOpenFiles())
                 .setKeepLogFileNum(LOG_FILES)
@@ -141,7 +145,7 @@ final class RocksDbAdapter implements DB {
         return write(createWriteBatch().delete(key), requested);
     }
 
-    /** A synced write makes all before it durable. */
+    /** A synced write also makes all earlier writes durable. */
     @Override
     public @Nullable Snapshot write(WriteBatch updates, WriteOptions requested) {
         try (var write = new org.rocksdb.WriteOptions().setSync(requested.sync())) {
@@ -157,7 +161,7 @@ final class RocksDbAdapter implements DB {
 
     @Override
     public long[] getApproximateSizes(Range... ranges) {
-        throw new UnsupportedOperationException("nobody asks for the size of ranges");
+        throw new UnsupportedOperationException("approximate sizes are not supported");
     }
 
     @Override
@@ -226,7 +230,7 @@ final class RocksDbAdapter implements DB {
         }
     }
 
-    /** Stands before the row that {@link #next} gives. */
+    /** Positioned before the record that {@link #next} returns. */
     private final class IteratorAdapter implements DBIterator {
         private final org.rocksdb.ReadOptions read;
         private final RocksIterator iterator;
@@ -238,7 +242,7 @@ final class RocksDbAdapter implements DB {
 
         private boolean isValid() {
             if (iterator.isValid()) return true;
-            call(() -> iterator.status()); // the end, or a damaged file
+            call(() -> iterator.status()); // throws if the iterator stopped at a corrupt file instead of the end
             return false;
         }
 
@@ -277,17 +281,17 @@ final class RocksDbAdapter implements DB {
 
         @Override
         public boolean hasPrev() {
-            throw new UnsupportedOperationException("nobody reads backwards");
+            throw new UnsupportedOperationException("reverse iteration is not supported");
         }
 
         @Override
         public Map.Entry<byte[], byte[]> prev() {
-            throw new UnsupportedOperationException("nobody reads backwards");
+            throw new UnsupportedOperationException("reverse iteration is not supported");
         }
 
         @Override
         public Map.Entry<byte[], byte[]> peekPrev() {
-            throw new UnsupportedOperationException("nobody reads backwards");
+            throw new UnsupportedOperationException("reverse iteration is not supported");
         }
 
         @Override

@@ -12,25 +12,49 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in two databases: the revisions (bucket {@code key}) in one, all other buckets in the main one (ADR 13). New revisions
- * sort behind all older ones. So the tables of their database do not overlap, and the engine need not merge them.
+ * A {@link Backend} on two databases: one for the revisions (bucket {@code key}), and the main database for all other
+ * buckets (ADR 13). New revisions sort after all older ones, so the tables of their database do not overlap and the
+ * storage engine need not merge them.
  *
- * <p>A write stores its revisions first. Then the main database stores the other rows, together with a watermark that names the
- * newest revision. Revisions beyond the watermark do not count, so the write is atomic. The exception is a change or removal of an
- * older revision, which counts at once.
+ * <p>A write stores its revisions first. It then stores the other records in the main database, together with the
+ * <i>watermark</i>: the key of the newest revision. That second write is the commit point.
+ *
+ * <p>This class guarantees:
+ *
+ * <ol>
+ * <li>Appends are atomic. After a crash, revisions above the watermark are invisible, so the new revisions and the
+ *     other records of a batch are both present or both absent.
+ * <li>The watermark never decreases. A synced write makes its revisions durable before the watermark that covers them.
+ * <li>A {@link #view} has exactly the revisions up to the watermark of its main database. {@link #get} and
+ *     {@link #scan} also see {@link #stage staged} revisions.
+ * <li>Revisions that a crash left above the watermark are deleted before the first write, so a later watermark cannot
+ *     expose them.
+ * <li>Opening fails with a corruption error if the revision at the watermark is missing, unless a write deleted it.
+ * </ol>
+ *
+ * <p>Callers must ensure the following, which this class does not check:
+ *
+ * <ol>
+ * <li>New revisions have keys above the watermark. An update or deletion of an existing revision takes effect without a
+ *     commit point, so it needs a batch without records of other buckets.
+ * <li>No write of a new revision comes between {@link #stage} and the write that is meant to commit the staged ones.
+ *     Any greater key commits them all.
+ * <li>After a crash, only a store whose last write was synced is used. Unsynced writes may reach the two databases in
+ *     any order.
+ * </ol>
  */
 public final class SplitBackend implements Backend {
-    /** The directory of the revisions, within that of the main database. */
+    /** The directory of the revisions database, inside that of the main database. */
     public static final String REVISIONS = "revisions";
 
     private static final byte[] FIRST = {};
     private static final int DELETIONS_PER_WRITE = 10_000;
 
     /**
-     * The only row in bucket {@code key} of the main database.
+     * The only record in bucket {@code key} of the main database.
      *
-     * @param newest key of the newest revision that counts
-     * @param stored false if there is no such row, as after a compaction that removed it
+     * @param newest the key of the newest committed revision
+     * @param stored false if that record does not exist, for example after a compaction deleted it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Watermark(byte[] newest, boolean stored) {
@@ -54,7 +78,7 @@ public final class SplitBackend implements Backend {
             return Arrays.compareUnsigned(key, newest) <= 0;
         }
 
-        /** The first key beyond it. */
+        /** Returns the smallest key above the watermark. */
         byte[] end() {
             return Arrays.copyOf(newest, newest.length + 1);
         }
@@ -69,7 +93,10 @@ public final class SplitBackend implements Backend {
     private final Failpoints failpoints;
     private final AtomicLong writesStarted = new AtomicLong();
     private volatile Watermark watermark;
-    /** The newest revision that {@link #get} and {@link #scan} find: the watermark, or a {@link #stage staged} row beyond it. */
+    /**
+     * The newest revision visible to {@link #get} and {@link #scan}: the watermark, or a {@link #stage staged} record
+     * above it.
+     */
     private volatile Watermark readable;
 
     // Guarded by this.
@@ -85,15 +112,15 @@ public final class SplitBackend implements Backend {
     }
 
     /**
-     * Opens or creates a store of LevelDB or RocksDB.
+     * Opens or creates a store on LevelDB or RocksDB.
      *
-     * @param requested empty: the library that made the store; for a new store, the best library for this machine
-     * @param bulkLoad for a tool that fills a new store and has the disk to itself
+     * @param requested if empty, the engine that created the store, or the platform's default for a new store
+     * @param bulkLoad true for a tool that fills a new store and does not share the disk
      */
     static Backend open(Path directory, Environment environment, Optional<StorageEngine> requested, boolean bulkLoad) {
         var main = LevelDbBackend.open(directory, environment.clock(), environment.disk(), requested);
         Function<Path, Backend> opener = path -> {
-            // The library would begin a new database there, and delete the tables that are left.
+            // The storage engine would create a new database there and delete the remaining tables.
             if (main.get(Bucket.KEY, Watermark.KEY) != null
                     && StorageEngine.of(path.toFile()).isEmpty()) {
                 throw corruption(path, "its file CURRENT is missing");
@@ -104,10 +131,10 @@ public final class SplitBackend implements Backend {
     }
 
     /**
-     * Opens or creates a store of any databases.
+     * Opens or creates a store on any kind of database.
      *
      * @param databases opens or creates the database in a directory
-     * @throws UncheckedIOException if a database can not be opened, or has lost rows
+     * @throws UncheckedIOException if a database cannot be opened or has lost records
      */
     public static Backend open(Path directory, Function<Path, Backend> databases, Failpoints failpoints) {
         return combine(directory, databases.apply(directory), databases, failpoints);
@@ -117,7 +144,7 @@ public final class SplitBackend implements Backend {
             Path directory, Backend main, Function<Path, Backend> opener, Failpoints failpoints) {
         Backend revisions = null;
         try {
-            // A store of an earlier version has its revisions in the main database, and keeps them there.
+            // A store created by an earlier version has its revisions in the main database, and keeps them there.
             try (var own = main.scan(Bucket.KEY, FIRST, Watermark.KEY)) {
                 if (own.next()) return main;
             }
@@ -165,8 +192,8 @@ public final class SplitBackend implements Backend {
                 mainPart.close();
                 throw e;
             }
-            // Later writes may have removed revisions for a compaction that the view of the main database does not
-            // know.
+            // A later write may have deleted revisions for a compaction that the view of the main database does not
+            // include.
             if (sameWatermark && started == writesStarted.get()) return view;
             view.close();
         }
@@ -190,7 +217,7 @@ public final class SplitBackend implements Backend {
         }
         var next = new Watermark(newest, stored);
         if (stored != watermark.stored || !watermark.covers(newest)) next.addTo(mainPart);
-        // Otherwise a crash between the two writes would look like damage.
+        // Otherwise a crash between the two writes would look like corruption.
         if (deletesNewest(revisionsPart))
             main.write(new Watermark(watermark.newest, false).addTo(new WriteBatch()), true);
 
@@ -216,7 +243,10 @@ public final class SplitBackend implements Backend {
                 .anyMatch(record -> record.value() == null && Arrays.equals(record.key(), watermark.newest));
     }
 
-    /** Removes the revisions of a write that a crash interrupted. The log may go on differently, as after --force-new-cluster. */
+    /**
+     * Deletes the revisions of a write that a crash interrupted. Replay may not rewrite them, for example after
+     * --force-new-cluster.
+     */
     private void deleteOrphans() {
         try (var records = revisions.scan(Bucket.KEY, watermark.end(), null)) {
             while (records.next()) {

@@ -10,11 +10,14 @@ import org.iq80.leveldb.Options;
 import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.WriteOptions;
 
-/** The libraries that can keep a store. A store stays with the one that made it. */
+/** The supported storage libraries. A store can only be opened with the engine that created it. */
 public enum StorageEngine {
     /** Starts faster and needs less memory, but has native code only for Linux on x86-64. */
     LEVELDB("LevelDB") {
-        /** leveldbjni 1.8 sets up each kind of argument at its first use, and that is not thread-safe. So all are used here. */
+        /**
+         * leveldbjni 1.8 initializes each argument type on first use, which is not thread-safe, so this method uses all
+         * of them.
+         */
         @Override
         synchronized DB open(File directory, Options options) throws IOException {
             var db = JniDBFactory.factory.open(directory, options);
@@ -46,12 +49,12 @@ public enum StorageEngine {
 
     abstract DB open(File directory, Options options) throws IOException;
 
-    /** The library for new stores on this machine. */
+    /** Returns the engine for new stores on this platform. */
     static StorageEngine platformDefault() {
         return HAS_LEVELDB ? LEVELDB : ROCKSDB;
     }
 
-    /** The library that made the store in that directory, if there is a store. */
+    /** Returns the engine that created the store in a directory, or empty if there is no store. */
     static Optional<StorageEngine> of(File directory) {
         if (!new File(directory, "CURRENT").exists()) return Optional.empty();
         return Optional.of(new File(directory, "IDENTITY").exists() ? ROCKSDB : LEVELDB);

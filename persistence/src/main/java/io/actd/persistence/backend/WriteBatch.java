@@ -4,30 +4,34 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rows to put and delete, in order. Not thread-safe. */
+/** An ordered list of puts and deletions. Not thread-safe. */
 public final class WriteBatch {
     /**
-     * Never compared, so arrays do no harm.
+     * One put or deletion. Never compared, so array components are harmless.
      *
-     * @param value null to delete
+     * @param value null for a deletion
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Mutation(Bucket bucket, byte[] key, byte @Nullable [] value) {}
 
     private final List<Mutation> mutations = new ArrayList<>();
 
+    /** Appends a put. The arrays are retained, not copied. */
     public void put(Bucket bucket, byte[] key, byte[] value) {
         mutations.add(new Mutation(bucket, key, value));
     }
 
+    /** Appends a deletion. The array is retained, not copied. */
     public void delete(Bucket bucket, byte[] key) {
         mutations.add(new Mutation(bucket, key, null));
     }
 
+    /** Returns the live, modifiable list of mutations. */
     public List<Mutation> mutations() {
         return mutations;
     }
 
+    /** Returns whether there is nothing to write. */
     public boolean isEmpty() {
         return mutations.isEmpty();
     }

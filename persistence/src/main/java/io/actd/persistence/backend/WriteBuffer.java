@@ -11,13 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows written between two cuts of the buffer: the newest value of each row, or its deletion. One writer, any readers.
+ * The records written between two flushes: the latest value of each key, or its deletion. One writer, any number of
+ * readers.
  *
- * <p>Rows that arrive in ascending order, as revisions do, are appended to an array. After the first row out of order, the rows
- * of its bucket go to a sorted map, which overrides the array.
+ * <p>Records that arrive in ascending order, as revisions do, are appended to an array. From the first out-of-order
+ * record on, the records of that bucket go to a sorted map, which shadows the array.
  */
 final class WriteBuffer {
-    /** Stands for a deleted row; recognised by identity. */
+    /** The sentinel for a deleted record, compared by identity. */
     static final byte[] DELETED = new byte[0];
 
     private static final int RECORD_OVERHEAD_BYTES = 8;
@@ -32,7 +33,7 @@ final class WriteBuffer {
         private final ConcurrentSkipListMap<byte[], byte[]> outOfOrder =
                 new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-        /** Returns the replaced value if that was in the map. */
+        /** Returns the replaced value if it was in the map. */
         byte @Nullable [] put(byte[] key, byte[] value) {
             if (value != DELETED && outOfOrder.isEmpty() && appended.append(key, value)) return null;
             return outOfOrder.put(key, value);
@@ -63,7 +64,7 @@ final class WriteBuffer {
         return Objects.requireNonNull(buckets.get(bucket));
     }
 
-    /** {@link #DELETED} deletes. Writer only. */
+    /** Buffers a value, or a deletion if it is {@link #DELETED}. Writer only. */
     void put(Bucket bucket, byte[] key, byte[] value) {
         if (empty) empty = false;
         long added = size(key, value);
@@ -77,12 +78,12 @@ final class WriteBuffer {
         return (long) key.length + value.length + RECORD_OVERHEAD_BYTES;
     }
 
-    /** Null: nothing known here; {@link #DELETED}: surely absent. */
+    /** Returns the buffered value, {@link #DELETED} for a deletion, or null if the key is not in this buffer. */
     byte @Nullable [] get(Bucket bucket, byte[] key) {
         return bufferOf(bucket).get(key);
     }
 
-    /** Adds the cursors that are not empty, the overriding one first. */
+    /** Adds a cursor for each non-empty structure, the shadowing one first. */
     void addCursors(List<Backend.Cursor> cursors, Bucket bucket, byte[] from, byte @Nullable [] to) {
         var bufferOf = bufferOf(bucket);
         if (!bufferOf.outOfOrder.isEmpty())
@@ -100,7 +101,7 @@ final class WriteBuffer {
         return empty;
     }
 
-    /** The heap that the rows take, including their {@link WriteBatch} during a flush. */
+    /** Returns the heap used by the records, including their {@link WriteBatch} during a flush. */
     long heapBytes() {
         return bytes() + RECORD_HEAP_BYTES * recordCount.getAcquire();
     }

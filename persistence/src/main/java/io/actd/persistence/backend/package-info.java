@@ -1,4 +1,4 @@
-/** The engine under the store: buckets of sorted rows on LevelDB, with a write buffer in front. */
+/** The storage under the MVCC store: buckets of sorted records on LevelDB or RocksDB, behind a write buffer. */
 @NullMarked
 package io.actd.persistence.backend;
 

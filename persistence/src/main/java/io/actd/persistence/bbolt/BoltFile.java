@@ -13,14 +13,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file of bbolt, or a snapshot of etcd, without changing or locking it. It reads the state after the last transaction at
- * the time of opening. If the file is being written to, {@link #isUnchanged} tells whether that state is still whole.
+ * Reads a bbolt file or an etcd snapshot without modifying or locking it. It shows the last transaction that was
+ * committed when the file was opened. If another process writes the file, {@link #isUnchanged} reports whether that
+ * state is still intact.
  *
- * <p>Every page is checked before it is used: damage ends in a {@link CorruptBoltFileException} that names the page. One thread at a time. Its
- * memory does not grow with the file, except for a bit per page.
+ * <p>Every page is validated before use, and corruption throws a {@link CorruptBoltFileException} with the page number.
+ * Memory use is constant, apart from one bit per page. Not thread-safe.
  */
 public final class BoltFile implements Closeable {
-    /** Page sizes that systems have (spec FM-54). */
+    /** The range of possible page sizes (spec FM-54). */
     private static final int MIN_PAGE_BYTES = 1024;
 
     private static final int MAX_PAGE_BYTES = MIN_PAGE_BYTES << 14;
@@ -28,21 +29,21 @@ public final class BoltFile implements Closeable {
     private static final int BUCKET_HEADER_BYTES = 16;
     private static final int READ_AHEAD_BYTES = 64 << 10;
 
-    /** With two children a branch this is more than any file has. */
+    /** No valid file is this deep, even with only two children per branch. */
     private static final int MAX_DEPTH = 64;
 
-    /** Takes the rows of a bucket. */
+    /** Receives the records of a bucket. */
     @FunctionalInterface
     public interface RecordConsumer {
         void accept(byte[] key, byte[] value) throws IOException;
     }
 
     /**
-     * A bucket's tree.
+     * The B+ tree of a bucket.
      *
-     * @param rootPage 0 if it is inline
-     * @param inline the page that stands in the value, behind its head
-     * @param parentPage page of the item
+     * @param rootPage 0 for an inline bucket
+     * @param inline the page embedded in the value, after the bucket header
+     * @param parentPage the page that contains the bucket's element
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Tree(long rootPage, byte[] inline, long parentPage) {}
@@ -70,9 +71,9 @@ public final class BoltFile implements Closeable {
     }
 
     /**
-     * Opens it and reads the names of its buckets.
+     * Opens a file and reads the names of its buckets.
      *
-     * @throws CorruptBoltFileException if it is cut off, damaged or no such file
+     * @throws CorruptBoltFileException if it is truncated, corrupt or not a bbolt file
      */
     public static BoltFile open(Path path) throws IOException {
         var file = FileChannel.open(path);
@@ -87,7 +88,7 @@ public final class BoltFile implements Closeable {
     private static MetaPage latestMeta(FileChannel file) throws IOException {
         var first = meta(file, 0);
         MetaPage second = null;
-        // The first page gives the place of the second; without a valid first page, every possible place is tried.
+        // The first meta page has the offset of the second. If the first is invalid, every possible offset is tried.
         for (int size = MIN_PAGE_BYTES; size <= MAX_PAGE_BYTES && second == null; size *= 2) {
             if (first == null || first.pageBytes() == size) second = meta(file, size);
         }
@@ -109,28 +110,28 @@ public final class BoltFile implements Closeable {
         return MetaPage.decode(bytes.flip());
     }
 
-    /** The file up to its last page in use; a snapshot's checksum comes behind that. */
+    /** Returns the size of the file up to its last used page. A snapshot's checksum follows after that. */
     public long sizeBytes() {
         return meta.pages() * meta.pageBytes();
     }
 
     /**
-     * Whether no page that this reads can have been overwritten since the file was opened. The next transaction leaves the pages
-     * of the last one alone; the transaction after that does not.
+     * Returns true if no transaction was committed since the file was opened, so no page of this state can have been
+     * overwritten. The next transaction preserves the pages of the previous one, but the one after it does not.
      */
     public boolean isUnchanged() throws IOException {
         return latestMeta(file).txid() == meta.txid();
     }
 
-    /** Names of its buckets, ascending. */
+    /** Returns the bucket names in ascending order. */
     public Iterable<String> buckets() {
         return buckets.keySet();
     }
 
     /**
-     * Tells all rows of a bucket in the order of their keys; none if there is no such bucket.
+     * Passes all records of a bucket to the consumer, in key order. A missing bucket has none.
      *
-     * @throws CorruptBoltFileException at the first page that is damaged; the rows before it have been told
+     * @throws CorruptBoltFileException at the first corrupt page, after the records before it were passed
      */
     public void read(String bucket, RecordConsumer records) throws IOException {
         var tree = buckets.get(bucket);
@@ -140,7 +141,7 @@ public final class BoltFile implements Closeable {
         } else {
             read(new Page(tree.parentPage, ByteBuffer.wrap(tree.inline)), tree.parentPage, null, null, records);
         }
-        // It may be read again.
+        // Allows the bucket to be read again.
         visitedPages.clear();
     }
 
@@ -159,8 +160,10 @@ public final class BoltFile implements Closeable {
     }
 
     /**
-     * @param from no key is smaller, null for any
-     * @param to every key is smaller, null for any
+     * Reads a subtree and checks the order of its keys.
+     *
+     * @param from inclusive lower bound, null for none
+     * @param to exclusive upper bound, null for none
      */
     private void read(Page page, long id, byte @Nullable [] from, byte @Nullable [] to, RecordConsumer records)
             throws IOException {
@@ -172,7 +175,7 @@ public final class BoltFile implements Closeable {
         byte[] before = null;
         for (int i = 0; i < page.count(); i++) {
             var key = page.key(i);
-            // A branch's first key may be smaller than its parent says, because searches never look at it.
+            // A branch's first key may be smaller than the key in its parent, because searches never compare it.
             boolean ordered = (before == null || Arrays.compareUnsigned(before, key) < 0)
                     && (i == 0 || from == null || Arrays.compareUnsigned(from, key) <= 0)
                     && (to == null || Arrays.compareUnsigned(key, to) < 0);
@@ -202,7 +205,7 @@ public final class BoltFile implements Closeable {
         return new CorruptBoltFileException(page, "item " + element + " is out of order");
     }
 
-    /** Reads a page with what it flows over to. */
+    /** Reads a page with its overflow pages. */
     private Page page(long id, long parent) throws IOException {
         if (id < 2 || id >= meta.pages()) {
             throw new CorruptBoltFileException(
@@ -227,7 +230,7 @@ public final class BoltFile implements Closeable {
         long at = page * meta.pageBytes();
         long from = at - readAheadOffset;
         if (from < 0 || from + size > readAhead.limit()) {
-            // Reads ahead if pages are read one behind the other: single reads would take most of the time.
+            // Reads ahead during sequential access, where single-page reads would dominate the time.
             long more = from == readAhead.limit() ? Math.min(READ_AHEAD_BYTES, sizeBytes() - at) : 0;
             var bytes = ByteBuffer.allocate((int) Math.max(size, more));
             while (bytes.hasRemaining()) {

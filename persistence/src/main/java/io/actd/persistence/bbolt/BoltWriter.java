@@ -10,18 +10,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a file of bbolt from its first byte to its last: buckets in any order, each with its rows in ascending order. Its memory
- * does not grow with the file.
+ * Writes a bbolt file sequentially, in constant memory. Buckets may come in any order, and the records of each must be
+ * in ascending order.
  *
- * <p>The first pages say how many there are and where the buckets are listed. So the number is settled at the beginning, large
- * enough ({@link #maxPages}, or {@link #pages} after a rehearsal into nothing); the list is the last page, and what lies between
- * it and the rows is free. bbolt would write pages of 4 KiB; ours flow over to {@value #LEAF_BYTES} bytes, which wastes less and
- * is read as well.
+ * <p>The meta pages come first and hold the page count and the location of the bucket list. The page count must
+ * therefore be known in advance: use {@link #maxPages}, or {@link #pages} of a {@link #dryRun}. The bucket list is the
+ * last page, and the pages between the records and the list are free. Leaves overflow to {@value #LEAF_BYTES} bytes
+ * instead of bbolt's 4 KiB, which wastes less space and is equally readable.
  *
- * <p>One thread. After an exception it is of no more use.
+ * <p>Not thread-safe, and unusable after an exception.
  */
-@SuppressWarnings("ByteBufferBackingArray") // each has one of its own, made by numbers()
+@SuppressWarnings("ByteBufferBackingArray") // every buffer comes from littleEndian(), which allocates an array for it
 public final class BoltWriter {
+    /** The page size of written files. */
     public static final int PAGE_BYTES = 4096;
     static final int LEAF_BYTES = 64 << 10;
 
@@ -36,10 +37,10 @@ public final class BoltWriter {
     private byte @Nullable [] bucket;
     private Elements leaf = new Elements();
     private byte @Nullable [] lastKey;
-    /** Above the leaves, the lowest first. */
+    /** The branch levels, lowest first. */
     private final List<Branches> levels = new ArrayList<>();
 
-    /** Of a leaf, or of one level of branches; values of branches are page ids. */
+    /** The elements of a leaf page. */
     private static final class Elements {
         private final List<byte[]> keys = new ArrayList<>();
         private final List<byte[]> values = new ArrayList<>();
@@ -52,13 +53,16 @@ public final class BoltWriter {
         }
     }
 
-    /** Children that have no branch yet. At least two remain for the last one, because bbolt accepts no branch with fewer. */
+    /**
+     * Children that have no parent page yet. At least two are held back for the last page, because bbolt rejects a
+     * branch with fewer.
+     */
     private static final class Branches {
         private final List<byte[]> keys = new ArrayList<>();
         private final List<Long> children = new ArrayList<>();
         private boolean written;
 
-        /** How many make a full page; 0 if there are not so many yet. */
+        /** Returns how many children fill a page, or 0 if there are not enough yet. */
         int fullPageChildren() {
             int bytes = Page.HEADER_BYTES;
             for (int i = 0; i < keys.size() - 2; i++) {
@@ -69,32 +73,35 @@ public final class BoltWriter {
         }
     }
 
-    /** @param pages of the whole file, the first two and the last one included */
+    /**
+     * Writes the meta pages.
+     *
+     * @param pages the page count of the whole file, including the two meta pages and the bucket list
+     */
     public BoltWriter(OutputStream out, long pages) throws IOException {
         this.out = out;
         this.pages = pages;
-        // The second page is that of the transaction before.
+        // The second meta page belongs to the previous transaction.
         for (int page = 0; page < FIRST_PAGE; page++) {
             out.write(new MetaPage(PAGE_BYTES, pages - ROOT_PAGES, pages, FIRST_PAGE - page).encode(page));
         }
     }
 
-    /** Writes nothing, to learn from {@link #pages} how long a file becomes. */
+    /** Returns a writer that discards its output, to measure a file with {@link #pages}. */
     public static BoltWriter dryRun() throws IOException {
         return new BoltWriter(OutputStream.nullOutputStream(), Long.MAX_VALUE / PAGE_BYTES);
     }
 
     /**
-     * How many pages a bucket takes at most.
+     * Returns an upper bound for the pages of a bucket.
      *
-     * @param recordBytes of keys and values together
-     * @param maxKeyBytes in bytes
+     * @param recordBytes the total size of its keys and values
      */
     public static long maxPages(long records, long recordBytes, int maxKeyBytes) {
         long bytes = recordBytes + records * Page.ELEMENT_BYTES;
         long leaves = bytes / (LEAF_BYTES - Page.HEADER_BYTES) + 1;
         long leafPages = (bytes + leaves * Page.HEADER_BYTES) / PAGE_BYTES + leaves;
-        // Each level of branches has fewer than the one below, by the number of children.
+        // Each branch level is smaller than the one below by the fan-out.
         long children = Math.max(2, (PAGE_BYTES - Page.HEADER_BYTES) / (Page.ELEMENT_BYTES + maxKeyBytes));
         long branchPages = 0;
         for (long level = leaves; level > 1; level /= children) {
@@ -103,22 +110,26 @@ public final class BoltWriter {
         return leafPages + branchPages;
     }
 
-    /** Ends the last bucket, and tells how many pages are needed for what was written so far. */
+    /** Finishes the current bucket and returns the number of pages needed so far. */
     public long pages() throws IOException {
         finishBucket();
         return nextPage + ROOT_PAGES;
     }
 
-    /** Ends the bucket before and begins another one. */
+    /** Finishes the current bucket and starts a new one. */
     public void bucket(byte[] name) throws IOException {
         finishBucket();
         bucket = name;
     }
 
-    /** The next row of the bucket; its key is above all before. The arrays are kept for a while. */
+    /**
+     * Adds a record to the current bucket. The arrays are retained until their page is written.
+     *
+     * @throws IllegalArgumentException if the key is empty or not greater than the previous one
+     */
     public void put(byte[] key, byte[] value) throws IOException {
         if (key.length == 0 || (lastKey != null && Arrays.compareUnsigned(lastKey, key) >= 0)) {
-            throw new IllegalArgumentException("rows out of order");
+            throw new IllegalArgumentException("keys out of order");
         }
         lastKey = key;
         leaf.add(key, value);
@@ -175,7 +186,7 @@ public final class BoltWriter {
             writeBranch(level, levels.get(level).children.size());
             level++;
         }
-        // The root page of the bucket, and its sequence, which etcd never uses.
+        // The bucket's root page, and its sequence, which etcd never uses.
         long root = levels.get(level).children.getFirst();
         buckets.add(name, littleEndian(16).putLong(root).putLong(0).array());
         levels.clear();
@@ -184,8 +195,8 @@ public final class BoltWriter {
     }
 
     /**
-     * Ends the last bucket and writes some of what is missing to the file; false if that is not all: call it again. The stream
-     * is the caller's to flush and to close.
+     * Finishes the current bucket and writes a bounded part of the rest of the file. Call it until it returns true. The
+     * caller must flush and close the stream.
      */
     public boolean finish() throws IOException {
         if (pages() > pages) throw new IllegalStateException(pages() + " pages instead of at most " + pages);

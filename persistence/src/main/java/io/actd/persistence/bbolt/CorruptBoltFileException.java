@@ -2,7 +2,7 @@ package io.actd.persistence.bbolt;
 
 import java.io.IOException;
 
-/** A file that is not what bbolt writes, or not any more. */
+/** Thrown if a file is corrupt or is not a bbolt file. */
 public final class CorruptBoltFileException extends IOException {
     CorruptBoltFileException(long page, String reason) {
         super("damaged at page " + page + ": " + reason);

@@ -5,11 +5,11 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a meta page (spec FM-53). There are two, and the valid one of the later transaction counts (FM-54).
+ * A meta page (spec FM-53). A file has two, and the valid one with the later transaction is used (FM-54).
  *
- * @param rootPage where the tree of the buckets begins
- * @param pages how many pages the file has in use; bytes behind them mean nothing
- * @param txid number of the last one written
+ * @param rootPage the root of the tree of buckets
+ * @param pages the number of pages in use; any bytes after them are ignored
+ * @param txid the id of the last committed transaction
  */
 record MetaPage(int pageBytes, long rootPage, long pages, long txid) {
     static final int BYTES = Page.HEADER_BYTES + 64;
@@ -19,7 +19,7 @@ record MetaPage(int pageBytes, long rootPage, long pages, long txid) {
     private static final long NO_FREELIST = -1;
     private static final int CHECKSUMMED_BYTES = 56;
 
-    /** A whole page. */
+    /** Encodes a whole page. */
     byte[] encode(int page) {
         var bytes = ByteBuffer.allocate(pageBytes).order(ByteOrder.LITTLE_ENDIAN);
         bytes.putLong(page).putShort((short) Page.META).putShort((short) 0).putInt(0);
@@ -30,7 +30,7 @@ record MetaPage(int pageBytes, long rootPage, long pages, long txid) {
         return bytes.array();
     }
 
-    /** Null if it is not one, or damaged. */
+    /** Returns null if the bytes are not a valid meta page. */
     static @Nullable MetaPage decode(ByteBuffer page) {
         var bytes = page.order(ByteOrder.LITTLE_ENDIAN);
         int at = Page.HEADER_BYTES;

@@ -3,14 +3,14 @@ package io.actd.persistence.bbolt;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A page of a tree as read, its overflow included (spec FM-52, FM-55). */
+/** A branch or leaf page, including its overflow pages (spec FM-52, FM-55). */
 final class Page {
     static final int HEADER_BYTES = 16;
     static final int ELEMENT_BYTES = 16;
     static final int BRANCH = 0x01;
     static final int LEAF = 0x02;
     static final int META = 0x04;
-    /** In the flags of an item: its value is a bucket. */
+    /** The element flag for a value that is a bucket. */
     static final int BUCKET = 0x01;
 
     private final long id;
@@ -21,8 +21,10 @@ final class Page {
     private final int count;
 
     /**
-     * @param id where it stands, for messages; of an inline bucket, that of the page it is in
-     * @throws CorruptBoltFileException if it is no page of a tree
+     * Wraps the bytes of a page.
+     *
+     * @param id the page number for error messages; for an inline bucket, that of the containing page
+     * @throws CorruptBoltFileException if it is neither a branch nor a leaf
      */
     Page(long id, ByteBuffer bytes) throws CorruptBoltFileException {
         this.id = id;
@@ -42,8 +44,8 @@ final class Page {
     }
 
     /**
-     * Four bytes, or the two at the end of a page's head with some behind them. Plain code, so that it is fast at once in a short
-     * program.
+     * Reads a little-endian int; 16-bit fields are masked by the caller. Plain array access is fast even before the JIT
+     * has warmed up.
      */
     private int intAt(int at) {
         int i = from + at;
@@ -69,18 +71,18 @@ final class Page {
                 : copy(element, intAt(element), 0, intAt(element + 4));
     }
 
-    /** Of a leaf. */
+    /** Returns the value of a leaf element. */
     byte[] value(int i) throws CorruptBoltFileException {
         int element = element(i);
         return copy(element, intAt(element + 4), intAt(element + 8), intAt(element + 12));
     }
 
-    /** Of a branch. */
+    /** Returns the page number of a branch element. */
     long child(int i) {
         return Integer.toUnsignedLong(intAt(element(i) + 8)) | (long) intAt(element(i) + 12) << 32;
     }
 
-    /** Positions count from the item; all sizes are unsigned. */
+    /** Positions are relative to the element, and all sizes are unsigned. */
     private byte[] copy(int element, int position, int skipped, int size) throws CorruptBoltFileException {
         long begin = element + Integer.toUnsignedLong(position) + Integer.toUnsignedLong(skipped);
         long end = begin + Integer.toUnsignedLong(size);

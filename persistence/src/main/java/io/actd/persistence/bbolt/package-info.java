@@ -1,16 +1,16 @@
 /**
- * The files of bbolt, in which etcd keeps its store and its snapshots (spec formats.md §4): buckets of rows, sorted by
- * unsigned bytes.
+ * Reads and writes bbolt files, the format of etcd's store and snapshots (spec formats.md §4): buckets of records,
+ * sorted by unsigned bytes.
  *
  * <pre>
- *   file     = meta meta page*            pages of equal size; an overlong page goes on over those behind it
- *   meta     = where the root bucket is, how many pages there are, a checksum
- *   root     = a tree whose rows are the buckets: name → root page of the bucket's own tree
- *   tree     = branch pages (first key, page of the child) above leaf pages (key, value)
+ *   file     = meta meta page*            pages of equal size; a long page overflows into the following ones
+ *   meta     = location of the root bucket, page count, checksum
+ *   root     = a tree whose records are the buckets: name → root page of the bucket's tree
+ *   tree     = branch pages (first key, child page) above leaf pages (key, value)
  * </pre>
  *
- * {@link io.actd.persistence.bbolt.BoltFile} reads them, {@link io.actd.persistence.bbolt.BoltWriter} writes them. Both hold a few pages in memory,
- * however large the file is. Numbers are little endian.
+ * <p>{@link io.actd.persistence.bbolt.BoltFile} reads them and {@link io.actd.persistence.bbolt.BoltWriter} writes
+ * them. Both hold only a few pages in memory, whatever the file size. Numbers are little-endian.
  */
 @NullMarked
 package io.actd.persistence.bbolt;

@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The door to time. */
+/** The source of time. Tests and the simulation provide their own. */
 public interface Clock {
-    /** Monotonic nanoseconds from an arbitrary origin. Leases and elections depend on this one only. */
+    /** Returns monotonic nanoseconds since an arbitrary origin. Leases and elections depend only on this time. */
     long nanoTime();
 
-    /** Milliseconds since the epoch: for ids and log lines, never for decisions. */
+    /** Returns milliseconds since the epoch. Used for ids and log lines, never for decisions. */
     long epochMillis();
 
     /**
-     * Runs a task after this delay, on an idle machine less than a millisecond late. It is for delays that are too short for
-     * an actor system's timers, which have steps of 10 ms. The task must be short, and runs on any thread.
+     * Runs a task after a delay, less than a millisecond late on an idle host. Meant for delays that are too short for
+     * the actor system's timers, whose resolution is 10 ms. The task must be short and may run on any thread.
      */
     void schedule(Duration delay, Runnable task);
 
-    /** The clock of the machine. */
+    /** Returns the system clock. */
     static Clock system() {
         return new Clock() {
             @Override

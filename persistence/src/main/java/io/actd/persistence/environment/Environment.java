@@ -3,19 +3,16 @@ package io.actd.persistence.environment;
 import java.util.random.RandomGenerator;
 
 /**
- * The doors that a member uses to reach the machine. Threads come from the dispatchers of the actor system, the network from
- * the peer transport.
+ * A member's access to its host. Threads come from the actor system's dispatchers instead, and the network from the
+ * peer transport.
  *
- * @param clock time
- * @param disk files
- * @param random randomness; used by one thread at a time
- * @param failpoints places at which a test can stop the member
- * @param memory limits of memory
+ * @param random used by one thread at a time
+ * @param failpoints the points at which a test can inject faults
  */
 public record Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints, MemoryBudgets memory) {
     private static final long DEFAULT_HEAP_BYTES = 1L << 30;
 
-    /** With the limits of a heap of 1 GiB, whatever the heap of this process. */
+    /** Creates an environment with the memory budgets of a 1 GiB heap, whatever the actual heap size. */
     public Environment(Clock clock, Disk disk, RandomGenerator random, Failpoints failpoints) {
         this(clock, disk, random, failpoints, MemoryBudgets.ofHeap(DEFAULT_HEAP_BYTES));
     }

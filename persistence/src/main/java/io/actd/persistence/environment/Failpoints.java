@@ -4,18 +4,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Named places in the code at which a test can stop, fail or delay a member. One instance a member; free while none is armed.
- *
- * <p>{@code docs/design/failpoints.md} lists the names.
+ * Named points in the code at which a test can crash, fail or delay a member ({@code docs/design/failpoints.md}). There is one instance per member. A hit
+ * costs one volatile read while nothing is armed.
  */
 public final class Failpoints {
-    /** The action of an armed place, such as halting the process, throwing or waiting. */
+    /** What an armed failpoint does, such as halting the process, throwing or sleeping. */
     @FunctionalInterface
     public interface Action {
         void hit(String name);
     }
 
-    /** Arms places when a process starts; found by {@link java.util.ServiceLoader}. Only the test jar of this module has one. */
+    /**
+     * Arms failpoints at process start. Loaded by {@link java.util.ServiceLoader}; only this module's test jar has an
+     * implementation.
+     */
     public interface Schedule {
         void arm(Failpoints failpoints);
     }
@@ -23,7 +25,7 @@ public final class Failpoints {
     private final Map<String, Action> armed = new ConcurrentHashMap<>();
     private volatile boolean anyArmed;
 
-    /** Whether any place is armed. */
+    /** Returns whether any failpoint is armed. */
     public boolean isArmed() {
         return anyArmed;
     }
@@ -36,11 +38,13 @@ public final class Failpoints {
         }
     }
 
+    /** Sets the action of a failpoint, replacing any earlier one. */
     public void arm(String name, Action action) {
         armed.put(name, action);
         anyArmed = true;
     }
 
+    /** Removes the action of a failpoint, if it has one. */
     public void disarm(String name) {
         armed.remove(name);
         anyArmed = !armed.isEmpty();

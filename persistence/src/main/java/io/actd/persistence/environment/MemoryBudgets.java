@@ -13,44 +13,48 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The door to memory: limits the bytes of clients and peers that one member may hold, separately for each {@link Budget}.
+ * Limits the heap that one member may use for the data of clients and peers, with a separate limit for each
+ * {@link Budget}.
  *
- * <p>The limits together leave a tenth of the heap for data that no holder counts. For that, the limits for requests, responses and
- * other transient data shrink as {@link Budget#STATE} grows, to 55 % when it is full. Thread-safe.
+ * <p>Together the limits leave a tenth of the heap for data that no budget counts. To keep that headroom, the limits
+ * for requests, responses and other transient data shrink as {@link Budget#STATE} grows, down to 55 % when it is full.
+ * Thread-safe.
  */
 public final class MemoryBudgets {
     private static final long MIB = 1 << 20;
 
-    /** Their bytes cannot be given back on demand, so their limits do not shrink. */
+    /** These budgets cannot release memory on demand, so their limits do not shrink. */
     private static final Set<Budget> FIXED = EnumSet.of(Budget.STATE, Budget.AUTH, Budget.TOKENS, Budget.CACHE);
 
-    /** A purpose for which bytes are held, with its part of the heap. */
+    /**
+     * A category of memory use, with its percentage of the heap and its maximum in MiB. The names are metric labels.
+     */
     public enum Budget {
-        /** Entries of the log. The limit is for entries that only peers may still need. */
+        /** Raft log entries. The limit applies to entries that are kept only for peers. */
         LOG(10, 256),
-        /** Requests of clients that have not arrived completely. */
+        /** Client requests that are partly received. */
         REQUESTS(5, 256),
-        /** In client connections: open calls with their metadata, requests not read yet, and short answers not sent yet. */
+        /** Client connections: open calls with their metadata, unread requests, and short unsent responses. */
         CONNECTIONS(5, 512),
         /** Requests of unary calls and range streams that wait for their response, for example for a read index. */
         CALLS(4, 256),
         /** Lock and election waiters, Observe streams and LeaseKeepAlive streams. */
         OPEN_CALLS(5, 256),
-        /** Commands taken from clients and not answered yet. */
+        /** Commands that were accepted from clients and have no response yet. */
         PROPOSALS(10, 256),
-        /** Messages to other members that have not left this process. */
+        /** Outgoing messages to peers that are still in this process. */
         PEERS(5, 128),
-        /** Rows that are applied and not yet durable in the store. */
+        /** Records that are applied but not yet durable in the store. */
         STORE(8, 64),
-        /** Answers to clients on their way to the socket. */
+        /** Responses to clients that are not yet written to the socket. */
         REPLIES(12, 512),
-        /** Events that wait for slow watchers. */
+        /** Events queued for slow watchers. */
         WATCHES(6, 256),
         /** Open watch streams, their watches, and the requests that will create watches. */
         WATCHERS(10, 1024),
-        /** Key-values that were read recently. */
+        /** Recently read key-values. */
         CACHE(3, 64),
-        /** Simple tokens of users who have logged in. */
+        /** Simple tokens of authenticated users. */
         TOKENS(1, 10),
         /** Users, roles, permissions and alarms. */
         AUTH(3, 128),
@@ -65,7 +69,7 @@ public final class MemoryBudgets {
             this.maxBytes = maxMib * MIB;
         }
 
-        /** The name in metrics. */
+        /** Returns the value of the metric label. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -75,18 +79,23 @@ public final class MemoryBudgets {
         }
     }
 
-    /** The limit of one holder, and the bytes it holds now. */
+    /** The limit and the current usage of one budget, for a member or for one of its connections. */
     public static final class Share {
-        /** A connection gets this much even if the others have used up the limit, so that its small requests are served. */
+        /**
+         * A connection may use this much even if others have exhausted the limit, so that its small requests are
+         * served.
+         */
         private static final long GUARANTEED_BYTES = 32 << 10;
 
-        /** A connection may hold this many times what it leaves free: three quarters of the limit, if it is alone. */
+        /**
+         * A connection may use this many times what it leaves free: three quarters of the limit if it is the only one.
+         */
         private static final int USED_PER_FREE_BYTE = 3;
 
         private final LongSupplier processLimitBytes;
         private final IntSupplier members;
 
-        /** Null unless this is the part of one connection, whose bytes also count in {@code total}. */
+        /** For the share of a connection, the member's share, in which its bytes also count. Otherwise null. */
         private final @Nullable Share total;
 
         private final AtomicLong usedBytes = new AtomicLong();
@@ -102,27 +111,30 @@ public final class MemoryBudgets {
             this.members = members;
         }
 
-        /** The limit, which is smaller while other members run in this process. */
+        /** Returns the limit, which is divided among the members that run in this process. */
         public long limitBytes() {
             return processLimitBytes.getAsLong() / Math.max(1, members.getAsInt());
         }
 
-        /** The bytes held now. They exceed the limit after {@link #acquire}, or if a single request is larger than the limit. */
+        /**
+         * Returns the current usage. It can exceed the limit after {@link #acquire}, or if a single request is larger
+         * than the limit.
+         */
         public long usedBytes() {
             return usage.getAsLong();
         }
 
-        /** Takes the bytes held from {@code size} from now on, for a holder that is measured instead of counted. */
+        /** Reads the usage from {@code size} from now on, for a budget that is measured instead of counted. */
         public void measureWith(LongSupplier size) {
             usage = size;
         }
 
         /**
-         * Holds this many more bytes, unless that exceeds the limit. An empty holder takes any amount, or the largest requests
-         * would never be served. If true, {@link #release} them later.
+         * Acquires bytes unless that would exceed the limit. On success the caller must {@link #release} them later. An
+         * unused share admits any amount, because otherwise the largest requests could never be served.
          *
-         * <p>The share of a connection holds at most three times what remains free in total. Its first 32 KiB may
-         * exceed the total limit, until that is held twice.
+         * <p>The share of a connection may use at most three times what remains free in the member's share. Its first
+         * 32 KiB are admitted until the member's usage reaches twice the limit.
          */
         public boolean tryAcquire(long bytes) {
             long before = usedBytes.getAndAdd(bytes);
@@ -144,32 +156,34 @@ public final class MemoryBudgets {
             return before <= 0 || before + bytes <= limitBytes();
         }
 
-        /** Holds this many more bytes, even beyond the limit: accepted data is never dropped. */
+        /** Acquires bytes even beyond the limit, for data that was already accepted and must not be dropped. */
         public void acquire(long bytes) {
             usedBytes.addAndGet(bytes);
             if (total != null) total.acquire(bytes);
         }
 
+        /** Returns bytes that were acquired from this share. */
         public void release(long bytes) {
             acquire(-bytes);
         }
 
-        /** Sets the bytes held, for a holder with one owner that knows the sum. */
+        /** Sets the usage, for a budget with a single owner that tracks the total. */
         public void setUsedBytes(long allBytes) {
             usedBytes.set(allBytes);
         }
 
-        /** Returns a reservation of 0 bytes. */
+        /** Returns an empty reservation. */
         public Reservation reserve() {
             return new Reservation(this);
         }
 
+        /** Returns whether the usage has reached the limit. */
         public boolean isFull() {
             return usedBytes() >= limitBytes();
         }
     }
 
-    /** Bytes that one owner has taken from a {@link Share}. Closing it returns them, and may be repeated. Thread-safe. */
+    /** Bytes that one owner has acquired from a {@link Share}. Closing releases them and is idempotent. Thread-safe. */
     public static final class Reservation implements AutoCloseable {
         private final Share share;
         private long bytes;
@@ -179,7 +193,10 @@ public final class MemoryBudgets {
             this.share = share;
         }
 
-        /** Holds this many bytes in total. False, and nothing changes, if it is closed or the share has no room for the increase. */
+        /**
+         * Sets the total size. Returns false and changes nothing if the reservation is closed or the share has no
+         * capacity for the increase.
+         */
         public synchronized boolean tryResize(long newBytes) {
             if (closed) return false;
             if (newBytes <= bytes) share.release(bytes - newBytes);
@@ -188,6 +205,7 @@ public final class MemoryBudgets {
             return true;
         }
 
+        /** Returns the current size, which is 0 once it is closed. */
         public synchronized long bytes() {
             return bytes;
         }
@@ -199,7 +217,7 @@ public final class MemoryBudgets {
         }
     }
 
-    /** Members that share the heap of this process. */
+    /** The number of members that share the heap of this process. */
     private static final AtomicInteger MEMBERS_IN_PROCESS = new AtomicInteger();
 
     private final Map<Budget, Share> shares = new EnumMap<>(Budget.class);
@@ -219,23 +237,24 @@ public final class MemoryBudgets {
     }
 
     /**
-     * Returns the view of one client connection. Its bytes count here too, but it cannot use up a limit: see {@link Share#tryAcquire}.
+     * Returns the budgets of one client connection. Its usage also counts here, but it cannot exhaust a limit: see
+     * {@link Share#tryAcquire}.
      */
     public MemoryBudgets forConnection() {
         return new MemoryBudgets(this);
     }
 
-    /** A share without a limit, for memory that its user bounds in another way. */
+    /** Returns a share without a limit, for memory that the caller bounds in another way. */
     public static Share unlimited() {
         return new Share(Long.MAX_VALUE, () -> 1);
     }
 
-    /** For a member that has a heap of this size to itself. */
+    /** Returns the budgets of a member that has a heap of this size to itself. */
     public static MemoryBudgets ofHeap(long heapBytes) {
         return new MemoryBudgets(heapBytes, () -> 1);
     }
 
-    /** The same limits except for this holder, with nothing held yet. */
+    /** Returns unused budgets with the same limits, except for the given one. */
     public MemoryBudgets withLimit(Budget budget, long limitBytes) {
         var other = ofHeap(0);
         other.shares.replaceAll(
@@ -243,17 +262,21 @@ public final class MemoryBudgets {
         return other;
     }
 
-    /** For a member of this process; it shares the heap with those that have not {@link #leaveProcess left}. */
+    /**
+     * Returns the budgets of a member that shares this process's heap with all members that have not
+     * {@link #leaveProcess left}.
+     */
     public static MemoryBudgets ofProcess() {
         MEMBERS_IN_PROCESS.incrementAndGet();
         return new MemoryBudgets(Runtime.getRuntime().maxMemory(), MEMBERS_IN_PROCESS::get);
     }
 
-    /** The member has ended. The caller of {@link #ofProcess} must call this once. */
+    /** Unregisters a stopped member. Must be called once for each call of {@link #ofProcess}. */
     public static void leaveProcess() {
         MEMBERS_IN_PROCESS.decrementAndGet();
     }
 
+    /** Returns the share that tracks a budget; every call returns the same object. */
     public Share of(Budget budget) {
         return Objects.requireNonNull(shares.get(budget));
     }

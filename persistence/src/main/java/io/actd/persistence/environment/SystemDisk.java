@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the machine. Thread-safe, but only one thread at a time may use a file. */
+/** The host's file system. Thread-safe, but each open file must be used by one thread at a time. */
 public final class SystemDisk implements Disk {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_FILE = mode("rw-------");
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_DIRECTORY = mode("rwx------");
@@ -96,7 +96,7 @@ public final class SystemDisk implements Disk {
         }
     }
 
-    /** Asks only for the number, unlike a {@link java.nio.file.FileStore}, which reads the table of mounts each time. */
+    /** Avoids {@link java.nio.file.FileStore}, which reads the mount table on every call. */
     @Override
     public long usableBytes(Path directory) throws IOException {
         var file = directory.toFile();
@@ -138,7 +138,7 @@ public final class SystemDisk implements Disk {
             }
         }
 
-        /** As fdatasync: content and, where it changed, the size; not the times. */
+        /** Like fdatasync: syncs the content and a changed size, but not the timestamps. */
         @Override
         public void sync() throws IOException {
             channel.force(false);
@@ -150,9 +150,9 @@ public final class SystemDisk implements Disk {
         }
 
         /**
-         * Writes zeros, because the JDK cannot reserve blocks without writing them. On ext4 a sync into written blocks has no
-         * metadata to commit, and took 60 % of the time of a sync into a sparse or merely reserved file. Syncs as it goes, so
-         * that syncs of other files do not wait behind all of it.
+         * Writes zeros, because the JDK cannot reserve blocks without writing them. On ext4, a sync into written blocks
+         * has no metadata to commit, and took 60 % of the time of a sync into a sparse or merely reserved file. Syncs
+         * incrementally, so that syncs of other files do not wait for all of it.
          */
         @Override
         public void preallocate(long size) throws IOException {

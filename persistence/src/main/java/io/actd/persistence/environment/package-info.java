@@ -1,4 +1,7 @@
-/** The doors to the machine: clock, files, randomness and memory limits. Tests and the simulation pass in their own. */
+/**
+ * Interfaces to the host: clock, files, randomness and memory budgets. Tests and the simulation provide their own
+ * implementations.
+ */
 @NullMarked
 package io.actd.persistence.environment;
 

@@ -22,12 +22,12 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a disk, in {@code disk.json} beside the log, written before anything else. A disk that lost its log counts as a
- * new one, because it has forgotten the votes and entries it promised to keep.
+ * The identity of a disk, stored in {@code disk.json} next to the WAL and written before anything else. A disk that has
+ * lost its WAL gets a new identity, because it has forgotten the votes and entries that it acknowledged.
  *
- * @param disk 64 random bits, not 0; unsigned
- * @param used true as soon as there is a log
- * @param incarnation history that the log belongs to, or is about to belong to
+ * @param disk a random unsigned 64-bit id, never 0
+ * @param used true once the disk has a WAL
+ * @param incarnation the cluster incarnation to which the WAL belongs or is about to belong
  */
 public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
     private static final String NAME = "disk.json";
@@ -40,7 +40,9 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
                     .withObjectEmptySeparator(""))
             .withObjectIndenter(new DefaultIndenter("  ", "\n"));
 
-    /** The form in the file: ids in hexadecimal, as logs and etcdctl print them. */
+    /**
+     * The file's content, with ids in hexadecimal as in logs and etcdctl. The component names are the JSON field names.
+     */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     private record JsonForm(
             @Nullable String disk,
@@ -49,7 +51,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
             long sinceMillis,
             @Nullable Map<String, String> founders,
             @Nullable String crc32) {
-        /** The checksum of all but itself. */
+        /** Returns a copy with the checksum of all other fields. */
         JsonForm withChecksum() {
             var crc = new CRC32();
             var all = new JsonForm(disk, used, history, sinceMillis, founders, null).toJson();
@@ -66,7 +68,11 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         }
     }
 
-    /** The identity of the disk with this log directory; made now if the disk has none. Durable; blocking I/O. */
+    /**
+     * Returns the identity of the disk with this WAL directory, and durably creates one if there is none. Blocking I/O.
+     *
+     * @throws LogRollbackException if there is a WAL and the identity file is corrupt
+     */
     public static DiskIdentity of(Environment environment, Path walDir) {
         var existing = read(environment.disk(), walDir);
         if (!Wal.exists(environment.disk(), walDir)) {
@@ -75,25 +81,25 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         }
         if (existing != null && existing.used) return existing;
         if (existing == null && environment.disk().exists(file(walDir))) {
-            // The log does not name its history, so this member might take part in another one.
+            // The WAL does not record its incarnation, so without the file this member might join a different one.
             throw new LogRollbackException(file(walDir) + " is damaged: its checksum does not match");
         }
         var identity = existing == null ? generate(environment) : existing;
         return identity.withLog(Wal.readMetadata(environment.disk(), walDir).clusterId(), environment, walDir);
     }
 
-    /** A new disk, of which nothing is written yet. */
+    /** Generates a new identity without writing it. */
     public static DiskIdentity generate(Environment environment) {
         return new DiskIdentity(random(environment), false, Incarnation.UNKNOWN);
     }
 
-    /** The same disk, now that it has a log of that cluster. Durable. */
+    /** Durably records that the disk now has a WAL of the given cluster. */
     public DiskIdentity withLog(long clusterId, Environment environment, Path walDir) {
         return new DiskIdentity(disk, true, incarnation.id() == 0 ? Incarnation.legacy(clusterId) : incarnation)
                 .write(environment, walDir);
     }
 
-    /** The same disk, about to take part in this history. Durable. */
+    /** Durably records the incarnation that the disk is about to join. */
     public DiskIdentity withIncarnation(Incarnation next, Environment environment, Path walDir) {
         return new DiskIdentity(disk, used, next).write(environment, walDir);
     }
@@ -107,7 +113,7 @@ public record DiskIdentity(long disk, boolean used, Incarnation incarnation) {
         return walDir.toAbsolutePath().resolveSibling(NAME);
     }
 
-    /** The identity as it is stored; null if there is no file, or its content is damaged. Blocking I/O. */
+    /** Returns the stored identity, or null if the file is missing or corrupt. Blocking I/O. */
     public static @Nullable DiskIdentity read(Disk disk, Path walDir) {
         var path = file(walDir);
         return disk.exists(path) ? parse(TextFiles.read(disk, path)) : null;

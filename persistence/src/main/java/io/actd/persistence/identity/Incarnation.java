@@ -5,32 +5,34 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Names the history of a cluster: all that it has agreed on since its first entry. After a disaster two histories may have the
- * same cluster id; their logs must never mix.
+ * Identifies one incarnation of a cluster: everything it has committed since its first entry. After disaster recovery
+ * two incarnations can have the same cluster id, and their logs must never be mixed.
  *
- * @param id 0 if unknown: a member of a version that does not tell it
- * @param sinceMillis when it began by the clock of the member that tells it, 0 if unknown
- * @param initialDisks the disk of each founding member by member id; empty if they did not tell
+ * @param id 0 if unknown, as for a member of a version that does not report it
+ * @param sinceMillis when it began by the reporting member's clock, 0 if unknown
+ * @param initialDisks the disk id of each initial member, by member id; empty if they were not reported
  */
 public record Incarnation(long id, long sinceMillis, Map<Long, Long> initialDisks) {
     public static final Incarnation UNKNOWN = new Incarnation(0, 0, Map.of());
 
+    /** Copies the map. */
     public Incarnation {
         initialDisks = Map.copyOf(initialDisks);
     }
 
-    /** The history of a new cluster: each founder computes the same id. */
+    /** Returns the incarnation of a new cluster. All initial members compute the same id. */
     public static Incarnation bootstrapped(Map<Long, Long> initialDisks, long nowMillis) {
         return new Incarnation(MemberIds.cluster(new TreeMap<>(initialDisks).values()), nowMillis, initialDisks);
     }
 
-    /** The history of a cluster whose founders did not know histories yet. */
+    /** Returns the incarnation of a cluster that was bootstrapped by a version without incarnations. */
     public static Incarnation legacy(long clusterId) {
         return new Incarnation(clusterId, 0, Map.of());
     }
 
     /**
-     * The new history of a member that goes on alone after a disaster. The others, should they come back, belong to the old one.
+     * Returns a new incarnation for a member that continues alone after a disaster. Former peers that return still
+     * belong to the old one.
      */
     public static Incarnation forced(long random, long nowMillis) {
         return new Incarnation(random == 0 ? 1 : random, nowMillis, Map.of());

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  * {@link UncheckedIOException} if it fails.
  */
 public enum MarkerFile {
-    /** A restore made this data directory for these members, and it has not served clients yet. */
+    /** The data directory was restored from a snapshot for these members, and has not served clients yet. */
     RESTORED("restored.json"),
-    /** This data directory holds a second bootstrap of a cluster that has these members. It must not serve clients. */
+    /** The data directory holds a duplicate bootstrap of a cluster with these members. It must not serve clients. */
     SUPERSEDED("superseded.json");
 
     /**
@@ -28,12 +28,13 @@ public enum MarkerFile {
      * @param peerUrls of all members, by name
      */
     public record Members(String self, Map<String, List<String>> peerUrls) {
+        /** Throws {@link IllegalArgumentException} if {@code self} is not a key of {@code peerUrls}. */
         public Members {
             if (!peerUrls.containsKey(self)) throw new IllegalArgumentException(self + " is not among the members");
             peerUrls = Map.copyOf(peerUrls);
         }
 
-        /** The value of {@code --initial-cluster} for these members. */
+        /** Returns the value of {@code --initial-cluster} for these members. */
         public String initialCluster() {
             return peerUrls.entrySet().stream()
                     .flatMap(member -> member.getValue().stream().map(url -> member.getKey() + "=" + url))
@@ -41,7 +42,7 @@ public enum MarkerFile {
                     .collect(Collectors.joining(","));
         }
 
-        /** The peer URLs of the member that owns the data directory. */
+        /** Returns the peer URLs of the member that owns the data directory. */
         public List<String> ownUrls() {
             return peerUrls.getOrDefault(self, List.of());
         }
@@ -59,7 +60,7 @@ public enum MarkerFile {
         return dataDir.toAbsolutePath().resolve("member").resolve(fileName);
     }
 
-    /** Empty if the data directory does not have this marker. */
+    /** Returns the members in this marker, or empty if the data directory does not have it. */
     public Optional<Members> read(Disk disk, Path dataDir) {
         var file = file(dataDir);
         if (!disk.exists(file)) return Optional.empty();
@@ -73,12 +74,12 @@ public enum MarkerFile {
         }
     }
 
-    /** Atomic and durable. */
+    /** Writes this marker atomically and durably. */
     public void write(Environment environment, Path dataDir, Members members) {
         TextFiles.replace(environment, file(dataDir), JSON.valueToTree(members) + "\n");
     }
 
-    /** Durable; does nothing if the data directory does not have this marker. */
+    /** Durably deletes this marker, if it exists. */
     public void delete(Environment environment, Path dataDir) {
         var file = file(dataDir);
         if (!environment.disk().exists(file)) return;

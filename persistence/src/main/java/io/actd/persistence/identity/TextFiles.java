@@ -22,7 +22,7 @@ final class TextFiles {
         }
     }
 
-    /** Atomic and durable. */
+    /** Replaces a file atomically and durably. */
     static void replace(Environment environment, Path path, String text) {
         var temporary = path.resolveSibling(path.getFileName() + ".tmp");
         try {

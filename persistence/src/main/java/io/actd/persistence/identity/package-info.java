@@ -1,4 +1,4 @@
-/** The identity of a disk, and the history of the cluster whose log it holds (ADR 8). */
+/** The identity of a disk, and the cluster incarnation whose WAL it holds (ADR 8). */
 @NullMarked
 package io.actd.persistence.identity;
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepted compactions that are still to be carried out, one after another, and the hashes that finished ones have left (spec
- * FM-76). Any thread.
+ * The accepted compactions whose physical part is still pending, in order, and the hashes of recently finished ones
+ * (spec FM-76). Thread-safe.
  */
 final class CompactionQueue {
     static final byte[] SCHEDULED = "scheduledCompactRev".getBytes(StandardCharsets.US_ASCII);
@@ -32,12 +32,15 @@ final class CompactionQueue {
         pending.addLast(compaction);
     }
 
-    /** Removes the newest waiting compaction if too many wait; true if it did. */
+    /** Removes the newest pending compaction if the queue is full, and returns whether it did. */
     synchronized boolean dropLastIfFull() {
         return pending.size() >= MAX_PENDING && pending.pollLast() != null;
     }
 
-    /** The oldest unfinished one, once its acceptance, and so every row it may remove, is flushed. */
+    /**
+     * Returns the oldest pending compaction if its scheduling record is flushed, and thus every record that it may
+     * delete.
+     */
     @Nullable
     PhysicalCompaction nextRunnable() {
         PhysicalCompaction oldest;
@@ -56,7 +59,7 @@ final class CompactionQueue {
         }
     }
 
-    /** Removes a finished compaction and keeps its hash, unless that is null. */
+    /** Removes a finished compaction and retains its hash, unless that is null. */
     synchronized void onFinished(PhysicalCompaction compaction, @Nullable HashResult hash) {
         pending.remove(compaction);
         if (hash == null) return;

@@ -1,6 +1,6 @@
 package io.actd.persistence.mvcc;
 
-/** The hash of HashKV over rows given in ascending order, by what the index knows of them (spec FM-75). */
+/** Computes HashKV over records in ascending order, using the index to decide which of them count (spec FM-75). */
 final class HistoryHash {
     private final KeyIndex index;
     private final long revision;
@@ -19,7 +19,7 @@ final class HistoryHash {
         int sub = RevisionKeys.sub(recordKey);
         boolean tombstone = RevisionKeys.isTombstone(recordKey);
         var history = index.get(KeyValueDecoder.key(record));
-        // A row the compaction has not come to yet counts as gone.
+        // A record that the compaction has not reached yet counts as deleted.
         if (main <= compactedRevision) {
             boolean isRetained = history != null
                     && history.isNewestAt(compactedRevision, main, sub)

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** One page of past events (spec W-11, W-14, W-15). One use. */
+/** Reads one page of past events (spec W-11, W-14, W-15). Single use. */
 final class HistoryReader {
-    // A filter that matches little must not make one page read the whole store.
+    // Keeps a selective filter from scanning the whole store for one page.
     private static final int READ_PER_MATCHED_BYTE = 16;
 
     private final Predicate<ByteString> keys;
@@ -52,7 +52,7 @@ final class HistoryReader {
 
     private void add(byte[] recordKey, byte[] record) {
         readBytes += record.length;
-        // Rows of other keys count too, so that a reader does not scan a million of them in one step.
+        // Records of other keys count too, so that a reader does not scan a million of them in one step.
         revisionBytes += RevisionEvents.EVENT_OVERHEAD_BYTES;
         if (record.length == 0) return;
         var kv = KeyValueDecoder.parse(record);

@@ -6,8 +6,7 @@ import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
- * The hash of HashKV (spec FM-75), taken in steps of any size. Others read and write in between. Blocking I/O, one thread at
- * a time.
+ * Computes HashKV (spec FM-75) in steps of any size, concurrently with reads and writes. Blocking I/O; not thread-safe.
  */
 public final class IncrementalHash {
     private final BufferedBackend backend;
@@ -18,7 +17,12 @@ public final class IncrementalHash {
     private byte[] position = RevisionKeys.start(0);
     private boolean finished;
 
-    /** @param currentCompactedRevision a compaction that is accepted during the run may remove rows that belong to the hash */
+    /**
+     * Prepares a hash; reads nothing yet.
+     *
+     * @param currentCompactedRevision detects a compaction during the run, which may delete records that belong to the
+     *     hash
+     */
     IncrementalHash(
             BufferedBackend backend,
             KeyIndex index,
@@ -32,7 +36,7 @@ public final class IncrementalHash {
         this.end = RevisionKeys.start(Math.max(0, revision + 1));
     }
 
-    /** Reads rows of about so many bytes; false if there is nothing more to read. */
+    /** Hashes about {@code bytes} of records. Returns false if there is nothing more to read. */
     public boolean step(long bytes) {
         if (finished || isInvalidated()) return false;
         try (var records = backend.scan(Bucket.KEY, position, end)) {
@@ -51,7 +55,7 @@ public final class IncrementalHash {
         return false;
     }
 
-    /** The hash once everything is read; empty if a compaction came in between. */
+    /** Returns the hash, or empty if it is not finished or a compaction has invalidated it. */
     public OptionalInt value() {
         return finished && !isInvalidated() ? OptionalInt.of(hash.value()) : OptionalInt.empty();
     }

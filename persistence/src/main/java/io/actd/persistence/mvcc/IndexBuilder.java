@@ -14,11 +14,12 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link KeyIndex} by a merge sort. Changes are sorted in small batches and kept as packed runs. At the end the runs are
- * merged, so each leaf is made only once, whatever the order of the keys.
+ * Builds a {@link KeyIndex} by merge sort. Changes are sorted in small batches and kept as packed runs. The runs are
+ * merged at the end, so each leaf is built only once, whatever the order of the keys.
  *
- * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is built, and the
- * remaining changes are inserted one by one. That is slower, but needs no more memory than the member that wrote them.
+ * <p>Each run repeats the keys, so the runs can be far larger than the index. Once they reach their limit, the index is
+ * built and the remaining changes are inserted one by one. That is slower, but needs no more memory than the member
+ * that wrote them did.
  */
 final class IndexBuilder {
     private static final int BATCH_BYTES = 512 << 10;
@@ -63,7 +64,7 @@ final class IndexBuilder {
         this.maxRunBytes = maxRunBytes;
     }
 
-    /** Changes must come in the order of their revisions. A deletion whose put is compacted is skipped. */
+    /** Adds a change. Changes must arrive in revision order. A deletion whose put is compacted is skipped. */
     void add(Change change) {
         if (built != null) {
             if (change.recordBytes > 0 || built.get(change.key) != null) built.change(change.key, change::applyTo);
@@ -123,12 +124,12 @@ final class IndexBuilder {
         leafSize = 0;
     }
 
-    /** Sorted changes, each without the prefix that its key shares with the key before. Reading frees its memory. */
+    /** Sorted changes with prefix-compressed keys. Reading a run frees its memory. */
     private static final class Run {
         private static final int MAX_VARINTS_BYTES = 70;
 
         final Deque<ByteBuffer> chunks = new ArrayDeque<>();
-        /** Written or read last. */
+        /** The change that was last written or read. */
         Change current = new Change(new byte[0], 0, 0, 0, 0, 0);
 
         void write(Change change) {

@@ -5,18 +5,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one key that are not compacted away, oldest first: where each is stored, not its value. Immutable to its
- * readers.
+ * The uncompacted changes of one key, oldest first. It holds their revisions and sizes, but no values. Immutable as
+ * seen by readers.
  *
- * <p>Example: put at 2, put at 5, deleted at 7, put at 9 (as sub revision 3) is the history {@code [2.0, 5.0, 7.0 t, 9.3]}, with
- * create revision 9 and version 1. At revision 6 it answers 5.0, at 8 the tombstone 7.0. Compacted at 6 it is {@code [5.0, 7.0 t,
- * 9.3]}, at 7 {@code [9.3]}. A history always begins with a put.
+ * <p>Example: a key that is put at 2, put at 5, deleted at 7 and put at 9 (sub revision 3) has the history {@code [2.0,
+ * 5.0, 7.0 t, 9.3]}, create revision 9 and version 1. A lookup at revision 6 finds 5.0, and one at 8 finds the
+ * tombstone 7.0. Compacting at 6 leaves {@code [5.0, 7.0 t, 9.3]}, and at 7 {@code [9.3]}. A history always starts with
+ * a put.
  */
 abstract sealed class KeyHistory {
-    /** Six numbers of at most ten bytes. */
+    /** Six varints of at most ten bytes. */
     static final int MAX_PACKED_BYTES = 60;
 
-    /** A key put once: most keys most of the time, so it is kept small. */
+    /** A history of one put. This is the common case, so it is kept small. */
     private static final class Single extends KeyHistory {
         private final long main;
         private final long createRevision;
@@ -90,20 +91,24 @@ abstract sealed class KeyHistory {
     }
 
     /**
-     * Any history. The arrays are shared with later histories of the key: the one writer adds behind {@code size}, where
-     * no reader of this object looks.
+     * A history of any length. It shares its arrays with later histories of the key: the single writer appends after
+     * {@code size}, where no reader of this object looks.
      */
     private static final class Many extends KeyHistory {
-        /** Changes in one array. A long history is never copied as a whole, which would double its memory for a moment. */
+        /**
+         * The number of changes per array. A long history is never copied as a whole, which would briefly double its
+         * memory.
+         */
         private static final int CHUNK = 1024;
 
         private static final long[][] NO_CHUNKS = {};
 
         /** Full arrays with the changes before {@link #changes}. */
         private final long[][] chunks;
-        /** Changes at the start of the first chunk that are compacted. */
+        /** The number of compacted changes at the start of the first chunk. */
         private final int skipped;
-        // Main at 2i; at 2i + 1 the row's bytes in the upper half, sub * 2, plus 1 for a tombstone, in the lower.
+        // Element 2i is the main revision. Element 2i + 1 has the record size in its upper half, and sub * 2, plus 1
+        // for a tombstone, in its lower half.
         private final long[] changes;
         private final long createRevision;
         private final long version;
@@ -190,7 +195,7 @@ abstract sealed class KeyHistory {
                 target = new long[2];
                 position = 0;
             } else if (2 * position == changes.length) {
-                // Deletes are accepted when memory is full, so they reserve no room for later changes.
+                // Deletes are accepted even when memory is full, so they reserve no capacity for later changes.
                 target = Arrays.copyOf(changes, 2 * (newVersion == 0 ? position + 1 : Math.min(2 * position, CHUNK)));
             }
             target[2 * position] = newMain;
@@ -204,7 +209,7 @@ abstract sealed class KeyHistory {
                 return new Single(main(first), sub(first), recordBytes(first), createRevision, version);
             }
             int position = inChanges(first);
-            // Never the same array: the writer may be adding to it.
+            // Always a copy, because the writer may be appending to the array.
             var rest = Arrays.copyOfRange(changes, 2 * Math.max(0, position), 2 * inChanges(size));
             if (position >= 0) return new Many(NO_CHUNKS, rest, 0, size - first, createRevision, version);
             var full = Arrays.copyOfRange(chunks, (first + skipped) / CHUNK, chunks.length);
@@ -217,27 +222,30 @@ abstract sealed class KeyHistory {
         }
     }
 
-    /** An estimate of the heap that it takes unless it is packed, in bytes. */
+    /** Estimates the heap used while the history is not packed, in bytes. */
     abstract long heapBytes();
 
     abstract int size();
 
-    /** Position of the newest change at or below {@code revision}, -1 if there is none. */
+    /** Returns the position of the newest change at or below {@code revision}, or -1 if there is none. */
     abstract int find(long revision);
 
     abstract long main(int position);
 
     abstract int sub(int position);
 
-    /** Length of the stored pair, 0 for a tombstone: a reader knows how long its answer is before it reads a row. */
+    /**
+     * Returns the size of the stored key-value, or 0 for a tombstone. It lets a reader size its response without
+     * reading any record.
+     */
     abstract int recordBytes(int position);
 
     abstract boolean isTombstone(int position);
 
-    /** That of the newest pair; 0 if the newest change is a tombstone. */
+    /** Returns the create revision of the newest key-value, or 0 if the newest change is a tombstone. */
     abstract long createRevision();
 
-    /** That of the newest pair; 0 if the newest change is a tombstone. */
+    /** Returns the version of the newest key-value, or 0 if the newest change is a tombstone. */
     abstract long version();
 
     abstract KeyHistory append(long newMain, long word, long newCreateRevision, long newVersion);
@@ -256,12 +264,12 @@ abstract sealed class KeyHistory {
         return new Single(main, sub, recordBytes, createRevision, version);
     }
 
-    /** @param baseBytes as in {@link KeyValueDecoder#recordBytes} */
+    /** Returns the history of a new key; see {@link KeyValueDecoder#baseBytes}. */
     static KeyHistory created(long main, int sub, int baseBytes) {
         return new Single(main, sub, KeyValueDecoder.recordBytes(baseBytes, main, 1), main, 1);
     }
 
-    /** @param baseBytes as in {@link KeyValueDecoder#recordBytes} */
+    /** Returns this history with another put; see {@link KeyValueDecoder#baseBytes}. */
     final KeyHistory put(long main, int sub, int baseBytes) {
         long created = isLive() ? createRevision() : main;
         long newVersion = version() + 1;
@@ -269,7 +277,7 @@ abstract sealed class KeyHistory {
                 main, putWord(sub, KeyValueDecoder.recordBytes(baseBytes, created, newVersion)), created, newVersion);
     }
 
-    /** A put whose pair is known: what was before it may be compacted away. */
+    /** Appends a stored put. Its create revision and version are given, because earlier changes may be compacted. */
     final KeyHistory putLoaded(long main, int sub, int recordBytes, long createRevision, long version) {
         return append(main, putWord(sub, recordBytes), createRevision, version);
     }
@@ -278,12 +286,14 @@ abstract sealed class KeyHistory {
         return append(main, tombstoneWord(sub), 0, 0);
     }
 
-    /** True if the history is a single put, deleted or not. So a delete never unpacks a history. */
+    /**
+     * Returns true for a single put, with or without a tombstone after it, so that a delete never unpacks a history.
+     */
     final boolean isPackable() {
         return size() == (isLive() ? 1 : 2);
     }
 
-    /** Writes a history that {@link #isPackable} as numbers of variable length. */
+    /** Encodes a history that {@link #isPackable} as varints. */
     final void pack(ByteBuffer out) {
         putVarint(out, main(0));
         putVarint(out, sub(0));
@@ -318,12 +328,12 @@ abstract sealed class KeyHistory {
         }
     }
 
-    /** True if the newest change is a pair. */
+    /** Returns true if the newest change is a put. */
     final boolean isLive() {
         return version() > 0;
     }
 
-    /** True if the key had a pair at {@code revision}. */
+    /** Returns true if the key existed at {@code revision}. */
     final boolean isLiveAt(long revision) {
         int position = find(revision);
         return position >= 0 && !isTombstone(position);
@@ -336,8 +346,9 @@ abstract sealed class KeyHistory {
     }
 
     /**
-     * The history after a compaction (spec FM-67): this object if all of it stays, null if nothing does. A tombstone at exactly that
-     * revision keeps its row for watches, which then do not use the index. Otherwise "delete, then compact" would free no memory.
+     * Returns the history after a compaction (spec FM-67): this object if nothing is removed, null if everything is. A
+     * tombstone at exactly that revision is removed here, but its record stays for watches, which then bypass the
+     * index. Otherwise "delete, then compact" would free no memory.
      */
     final @Nullable KeyHistory compacted(long revision) {
         int newest = find(revision);

@@ -6,12 +6,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every key with its history, on the heap: about 15 to 25 bytes for a key that is put once and begins like its neighbours.
+ * The in-memory index from every key to its history. A key that was put once and shares a prefix with its neighbours
+ * needs about 15 to 25 bytes.
  *
- * <p>Readers take no lock. The writer and a compaction take turns, a key at a time.
+ * <p>Readers take no lock. The writer and a compaction exclude each other, one key at a time.
  */
 final class KeyIndex {
-    /** About what a tombstone adds to a packed history. */
+    /** The approximate size that a tombstone adds to a packed history. */
     private static final int TOMBSTONE_BYTES = 5;
 
     private volatile KeyNode root;
@@ -30,12 +31,12 @@ final class KeyIndex {
         return root;
     }
 
-    /** An estimate of the heap that the index takes, in bytes, with room for deleting every key. */
+    /** Estimates the heap used by the index in bytes, including the capacity to delete every key. */
     long heapBytes() {
         return heapBytes;
     }
 
-    /** Keys that have a pair now. */
+    /** Returns the number of keys that currently exist. */
     long liveKeys() {
         return root.live;
     }
@@ -47,7 +48,7 @@ final class KeyIndex {
         return at < 0 ? null : leaf.history(at);
     }
 
-    /** The keys of a range. */
+    /** Returns a live view of the keys in a range. */
     KeySlice slice(KeyRange range) {
         var from = range.key().toByteArray();
         if (range.isSingle()) return new KeySlice(this, from, Arrays.copyOf(from, from.length + 1));
@@ -59,9 +60,9 @@ final class KeyIndex {
     }
 
     /**
-     * Adds a put; the array is kept if the key is new. Writer only.
+     * Adds a put. The array may be retained if the key is new. Writer only.
      *
-     * @param baseBytes as in {@link KeyValueDecoder#recordBytes}
+     * @param baseBytes see {@link KeyValueDecoder#baseBytes}
      */
     KeyHistory put(byte[] key, long main, int sub, int baseBytes) {
         return change(
@@ -76,7 +77,7 @@ final class KeyIndex {
         change(key, existing -> Objects.requireNonNull(existing).deleted(main, sub));
     }
 
-    /** Replaces the history of a key, null if it is new, and returns the next one. Writer only. */
+    /** Replaces the history of a key and returns the new one. The function receives null for a new key. Writer only. */
     synchronized KeyHistory change(byte[] key, Function<@Nullable KeyHistory, KeyHistory> change) {
         var existing = get(key);
         var next = change.apply(existing);
@@ -85,7 +86,7 @@ final class KeyIndex {
         return next;
     }
 
-    /** Forgets what a compaction removes of one key. */
+    /** Removes the changes of one key that a compaction at this revision makes unreachable. */
     synchronized void compact(byte[] key, long revision) {
         var existing = get(key);
         if (existing == null) return;

@@ -5,27 +5,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the key index: a B+ tree whose nodes know how many pairs lie below them, so that counting takes no walk.
+ * A node of the key index, a copy-on-write B+ tree. Each node counts the live keys below it, so counting needs no
+ * traversal.
  *
- * <p>A node never changes, except that the history of a key may grow. A new key, or a key whose pair comes or goes, makes new
- * nodes up to the root. So a reader that has a root has a whole index.
+ * <p>A node is immutable, except that the history of a key may be replaced in place. Adding, creating or deleting a key
+ * copies the path to the root, so any root that a reader holds is a complete index.
  */
 abstract sealed class KeyNode {
-    /** Keys of a leaf, children of a branch. One more is there until the node is split. */
+    /** The maximum number of keys in a leaf, or children in a branch. A node has one more just before it is split. */
     static final int MAX_FANOUT = 64;
 
-    /** The node itself. */
+    /** The shallow size of a node. */
     private static final int OBJECT_BYTES = 56;
 
-    /** An estimate of the heap that this node and those below it take, in bytes. Writer only. */
+    /** The estimated heap of this subtree, in bytes. Writer only. */
     long heapBytes;
-    /** Keys that have a pair now. */
+    /** The number of live keys in this subtree. */
     final int live;
-    /** From this revision on, the same keys have had a pair. */
+    /** The set of live keys in this subtree has not changed since this revision. */
     final long livenessRevision;
-    /** Smallest create revision of these pairs; {@link Long#MAX_VALUE} if there are none. */
+    /** The smallest create revision of the live keys, or {@link Long#MAX_VALUE} if there are none. */
     final long minCreateRevision;
-    /** Greatest create revision of these pairs; 0 if there are none. */
+    /** The greatest create revision of the live keys, or 0 if there are none. */
     final long maxCreateRevision;
 
     private KeyNode(int live, long livenessRevision, long minCreateRevision, long maxCreateRevision) {
@@ -44,7 +45,7 @@ abstract sealed class KeyNode {
     static final class Leaf extends KeyNode {
         static final Leaf EMPTY = withAggregates(LeafEntries.EMPTY);
 
-        /** Replaced only by the same entries, packed anew. */
+        /** Only ever replaced by a repacked copy of the same entries. */
         private volatile LeafEntries entries;
 
         private Leaf(
@@ -182,7 +183,7 @@ abstract sealed class KeyNode {
             return grown;
         }
 
-        /** The child that has the key, if it is anywhere. */
+        /** Returns the index of the only child that can contain the key. */
         int childOf(byte[] key) {
             int at = search(key);
             return at >= 0 ? at : Math.max(0, ~at - 1);
@@ -208,13 +209,13 @@ abstract sealed class KeyNode {
             int at = childOf(key);
             var child = children[at].with(key, history);
             if (child.size() <= MAX_FANOUT) return replaced(at, child);
-            // Keys that come in ascending order leave full nodes behind.
+            // Ascending inserts leave the left node full.
             int splitAt = Arrays.equals(child.key(MAX_FANOUT), key) ? MAX_FANOUT : MAX_FANOUT / 2;
             var newKeys = Arrays.copyOf(keys, keys.length + 1);
             var newChildren = Arrays.copyOf(children, keys.length + 1);
             System.arraycopy(keys, at + 1, newKeys, at + 2, keys.length - at - 1);
             System.arraycopy(children, at + 1, newChildren, at + 2, keys.length - at - 1);
-            if (at == 0) newKeys[0] = child.key(0); // smaller ones may have come
+            if (at == 0) newKeys[0] = child.key(0); // smaller keys may have been inserted
             newKeys[at + 1] = child.key(splitAt);
             newChildren[at] = child.subNode(0, splitAt);
             newChildren[at + 1] = child.subNode(splitAt, MAX_FANOUT + 1);
@@ -255,7 +256,7 @@ abstract sealed class KeyNode {
         }
     }
 
-    /** A root for so many keys: one more level if there are too many, fewer if one child is left. */
+    /** Turns a node into a valid root: adds a level if it is overfull, and removes levels that have a single child. */
     static KeyNode root(@Nullable KeyNode node) {
         if (node == null) return Leaf.EMPTY;
         if (node.size() > MAX_FANOUT) {
@@ -266,7 +267,7 @@ abstract sealed class KeyNode {
         return node instanceof Branch branch && branch.children.length == 1 ? root(branch.children[0]) : node;
     }
 
-    /** The root over these leaves, which are in order and not empty. */
+    /** Builds a tree from sorted, non-empty leaves. */
     static KeyNode build(List<LeafEntries> leaves) {
         var nodes = leaves.stream().map(Leaf::withAggregates).toArray(KeyNode[]::new);
         while (nodes.length > 1) {
@@ -287,7 +288,7 @@ abstract sealed class KeyNode {
         return left;
     }
 
-    /** The place of the first key at or above the given one; the length if there is none. */
+    /** Returns the position of the first key at or above the given one, or the size if there is none. */
     final int lowerBound(byte[] key) {
         int at = search(key);
         return at >= 0 ? at : ~at;
@@ -295,26 +296,26 @@ abstract sealed class KeyNode {
 
     abstract int size();
 
-    /** In ascending order. */
+    /** Returns the key at a position. Keys are in ascending order. */
     abstract byte[] key(int at);
 
-    /** The place of the key, or the complement of the place where it belongs. */
+    /** Returns the position of the key, or the complement of its insertion point. */
     abstract int search(byte[] key);
 
-    /** The leaf that has the key, if it is anywhere. */
+    /** Returns the only leaf that can contain the key. */
     final Leaf leafOf(byte[] key) {
         var node = this;
         while (node instanceof Branch branch) node = branch.children[branch.childOf(key)];
         return (Leaf) node;
     }
 
-    /** Replaces the history of a key by one with the same create revision; returns by how much {@link #heapBytes} has grown. */
+    /** Replaces the history of a key with one of the same create revision. Returns the growth of {@link #heapBytes}. */
     abstract long setHistory(byte[] key, KeyHistory history);
 
-    /** This index with another history of a key, which is new, or has a pair now and had none, or the other way round. */
+    /** Returns a copy with a new history for a key that was added, created or deleted. */
     abstract KeyNode with(byte[] key, KeyHistory history);
 
-    /** This index without a key that it has, which has no pair now; null if that was the last. */
+    /** Returns a copy without a deleted key that it contains, or null if that was the last key. */
     abstract @Nullable KeyNode without(byte[] key);
 
     abstract KeyNode subNode(int lowerBound, int to);

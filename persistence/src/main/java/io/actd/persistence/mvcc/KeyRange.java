@@ -3,35 +3,38 @@ package io.actd.persistence.mvcc;
 import com.google.protobuf.ByteString;
 
 /**
- * A range of keys as requests give it (spec store.md): {@code end} empty is the single key, the one byte 00 is everything
- * from {@code key} on, anything else is [key, end).
+ * A key range as in requests (spec store.md). An empty {@code end} selects the single key, the single byte 0 selects
+ * everything from {@code key} on, and any other value selects [key, end).
  */
 public record KeyRange(ByteString key, ByteString end) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 
+    /** Returns the range of a request's {@code key} and {@code range_end}. */
     public static KeyRange of(ByteString key, ByteString end) {
         return new KeyRange(key, end);
     }
 
+    /** Returns true if the range selects only {@code key}. */
     public boolean isSingle() {
         return end.isEmpty();
     }
 
-    /** True if the range has no upper end. */
+    /** Returns true if the range has no upper bound. */
     public boolean isOpen() {
         return end.equals(OPEN_END);
     }
 
-    /** The part of this range above one of its keys. Not for a single key. */
+    /** Returns the part of this range above one of its keys. Not valid for a single-key range. */
     public KeyRange after(ByteString boundary) {
         return new KeyRange(boundary.concat(OPEN_END), end);
     }
 
-    /** The part of this range below one of its keys, which must not be its first possible key. */
+    /** Returns the part of this range below one of its keys, which must not be the start of the range. */
     KeyRange before(ByteString boundary) {
         return new KeyRange(key, boundary);
     }
 
+    /** Returns whether a key is in the range, comparing unsigned bytes. */
     public boolean contains(ByteString candidate) {
         if (isSingle()) return key.equals(candidate);
         var order = ByteString.unsignedLexicographicalComparator();

@@ -8,15 +8,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys from one on and below another. A live view: it keeps no old version of the index in memory, so later changes may show,
- * and so may a compaction.
+ * A live view of the index keys in [from, to). It retains no old version of the index, so later changes and compactions
+ * may be visible.
  */
 final class KeySlice {
     private final KeyIndex index;
     private final byte[] from;
     private final byte @Nullable [] to;
 
-    /** @param to null: to the last key */
+    /** Creates the view; a null {@code to} means no upper bound. */
     KeySlice(KeyIndex index, byte[] from, byte @Nullable [] to) {
         this.index = index;
         this.from = from;
@@ -25,8 +25,8 @@ final class KeySlice {
     }
 
     /**
-     * How many keys had a pair at that revision, which must not be compacted. Visits only the parts of the tree where keys came
-     * or went since then.
+     * Counts the keys that existed at a revision, which must not be compacted. Visits only subtrees in which keys were
+     * created or deleted since then.
      */
     long count(long revision) {
         return count(ReadRevision.of(revision));
@@ -57,21 +57,21 @@ final class KeySlice {
         return count;
     }
 
-    /** The key whose pair was created last, of those created before that revision; null if there is none. */
+    /** Returns the live key with the greatest create revision below {@code before}, or null if there is none. */
     byte @Nullable [] lastCreatedKey(long before) {
         var search = new Search(before, false);
         search.visit(index.root(), from, to);
         return search.bestKey;
     }
 
-    /** The key whose pair was created first; null if there is none. */
+    /** Returns the live key with the smallest create revision, or null if there is none. */
     byte @Nullable [] firstCreatedKey() {
         var search = new Search(Long.MAX_VALUE, true);
         search.visit(index.root(), from, to);
         return search.bestKey;
     }
 
-    /** Leaves out all nodes that can have nothing better than what was found. */
+    /** A branch-and-bound search that skips every subtree that cannot improve on the best key so far. */
     private static final class Search {
         private final long before;
         private final boolean first;
@@ -106,8 +106,8 @@ final class KeySlice {
                     int begin = from == null ? 0 : branch.childOf(from);
                     int end = to == null ? branch.children.length - 1 : branch.childOf(to);
                     var order = IntStream.rangeClosed(begin, end).boxed();
-                    // The youngest first: else each child would improve on the one before, if keys were created in
-                    // their order.
+                    // Newest first. Otherwise, if keys were created in ascending order, every child would improve on
+                    // the previous one.
                     if (!first)
                         order = order.sorted(Comparator.comparingLong(i -> -branch.children[i].maxCreateRevision));
                     for (int i : order.toList()) {
@@ -126,14 +126,17 @@ final class KeySlice {
         return new Cursor(true);
     }
 
-    /** Goes from key to key; stands before the first until it is moved. Holds one leaf, and finds the next in the present tree. */
+    /**
+     * Iterates over the keys, starting before the first. It holds one leaf, and looks up the next one in the current
+     * tree.
+     */
     final class Cursor {
         private final boolean descending;
         private Leaf leaf = Leaf.EMPTY;
         private int at;
-        /** Keys of the slice in this leaf that follow the current one. */
+        /** The number of keys of the slice that follow the current one in this leaf. */
         private int left;
-        /** The keys that are not visited yet, apart from those of this leaf. */
+        /** The bounds of the unvisited keys outside this leaf. */
         private byte[] restFrom = from;
 
         private byte @Nullable [] restTo = to;
@@ -142,7 +145,7 @@ final class KeySlice {
             this.descending = descending;
         }
 
-        /** False at the end. */
+        /** Advances to the next key; returns false if there is none. */
         boolean next() {
             if (left == 0) return enter(index.root());
             left--;
@@ -150,7 +153,7 @@ final class KeySlice {
             return true;
         }
 
-        /** Moves to the next key below this node; false if there is none. */
+        /** Moves to the next key in this subtree; returns false if there is none. */
         private boolean enter(KeyNode node) {
             if (node instanceof Branch branch) {
                 int first = branch.childOf(restFrom);

@@ -11,13 +11,16 @@ import io.actd.protocol.mvcc.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Decodes the values of history rows (spec FM-65). A row that is no {@code KeyValue} is a damaged store. */
+/**
+ * Decodes the values of revision records (spec FM-65). A value that is not a {@code KeyValue} means that the store is
+ * corrupt.
+ */
 final class KeyValueDecoder {
     private static final byte[] NO_KEY = new byte[0];
 
     private KeyValueDecoder() {}
 
-    /** The whole pair; it keeps the row's array instead of copying out of it. */
+    /** Decodes a key-value, which aliases the record's array instead of copying it. */
     static KeyValue parse(byte[] record) {
         try {
             var input = UnsafeByteOperations.unsafeWrap(record).newCodedInput();
@@ -28,16 +31,16 @@ final class KeyValueDecoder {
         }
     }
 
-    /** The key alone; empty for the row without value that {@code --bump-revision} leaves. */
+    /** Decodes only the key, which is empty for the placeholder record of {@code --bump-revision}. */
     static byte[] key(byte[] record) {
         return metadata(record).key;
     }
 
-    /** The parts of a pair that the index needs; never compared. */
+    /** The fields of a key-value that loading needs. Never compared. */
     @SuppressWarnings("ArrayRecordComponent")
     record Metadata(byte[] key, long createRevision, long version, long lease) {}
 
-    /** All but the value. */
+    /** Decodes a key-value without its value. */
     static Metadata metadata(byte[] record) {
         var key = NO_KEY;
         long createRevision = 0;
@@ -60,7 +63,7 @@ final class KeyValueDecoder {
         return new Metadata(key, createRevision, version, lease);
     }
 
-    /** Length of a row without what only the history of its key knows: create revision and version. */
+    /** Returns the size of a record without its create revision and version, which only the key's history knows. */
     static int baseBytes(ByteString key, ByteString value, long modRevision, long lease) {
         int bytes = CodedOutputStream.computeBytesSize(KeyValue.KEY_FIELD_NUMBER, key)
                 + CodedOutputStream.computeInt64Size(KeyValue.MOD_REVISION_FIELD_NUMBER, modRevision);
@@ -69,14 +72,14 @@ final class KeyValueDecoder {
         return bytes;
     }
 
-    /** Length of the whole row. */
+    /** Returns the size of the whole record. */
     static int recordBytes(int baseBytes, long createRevision, long version) {
         return baseBytes
                 + CodedOutputStream.computeInt64Size(KeyValue.CREATE_REVISION_FIELD_NUMBER, createRevision)
                 + CodedOutputStream.computeInt64Size(KeyValue.VERSION_FIELD_NUMBER, version);
     }
 
-    /** The value of a tombstone row. */
+    /** Encodes the value of a tombstone record. */
     static byte[] tombstone(byte[] key) {
         return KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
@@ -84,7 +87,7 @@ final class KeyValueDecoder {
                 .toByteArray();
     }
 
-    /** The event that a row records, without {@code prev_kv} (spec W-11). */
+    /** Returns the event of a record, without {@code prev_kv} (spec W-11). */
     static Event event(byte[] recordKey, KeyValue record) {
         boolean deleted = RevisionKeys.isTombstone(recordKey);
         return Event.newBuilder()
@@ -93,7 +96,7 @@ final class KeyValueDecoder {
                 .build();
     }
 
-    /** The pair of a DELETE event (spec W-11). */
+    /** Returns the key-value of a DELETE event (spec W-11). */
     static KeyValue deleted(ByteString key, long modRevision) {
         return KeyValue.newBuilder().setKey(key).setModRevision(modRevision).build();
     }

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches pairs by revision: from a cache of what was read lately, then from the write buffer, then from the engine. Rows never
- * change, so the cache is always right. Any thread.
+ * Fetches key-values by revision: from a cache of recent reads, then from the write buffer, then from the backend.
+ * Records are immutable, so the cache is never stale. Thread-safe.
  */
 final class KeyValueReader {
-    /** Place of a row in the history. */
+    /** The revision of a record. */
     private record CacheKey(long main, int sub) {
         @Override
         public int hashCode() {
@@ -24,7 +24,7 @@ final class KeyValueReader {
         }
     }
 
-    /** A row that is not in the cache, and where in the answer it goes. */
+    /** A record that is not cached, with its position in the result. */
     private record Miss(long main, int sub, int position) implements Comparable<Miss> {
         @Override
         public int compareTo(Miss other) {
@@ -33,7 +33,7 @@ final class KeyValueReader {
         }
     }
 
-    /** Takes what a read finds, by the positions in its answer. */
+    /** Receives the results of a read, by position. */
     private interface ResultSink {
         void onCacheHit(int position, KeyValue kv);
 
@@ -41,9 +41,9 @@ final class KeyValueReader {
     }
 
     private static final int OVERHEAD_BYTES = 200;
-    // So few misses are cheaper as single gets than as a scan.
+    // Up to this many cache misses, point lookups are cheaper than a scan.
     private static final int MAX_POINT_LOOKUPS = 4;
-    // A seek costs about as much as stepping over so many rows.
+    // A seek costs about as much as skipping this many records.
     private static final int STEPS_BEFORE_SEEK = 8;
 
     private final BufferedBackend backend;
@@ -53,7 +53,7 @@ final class KeyValueReader {
     KeyValueReader(BufferedBackend backend, long cacheBytes) {
         this.backend = backend;
         this.cacheableBytesPerRead = cacheBytes / 8;
-        // Maintenance on the caller's thread: the store starts none of its own.
+        // Maintenance runs on the caller's thread, because the store starts no threads.
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(cacheBytes)
                 .weigher((CacheKey cacheKey, KeyValue kv) -> weight(kv))
@@ -69,7 +69,7 @@ final class KeyValueReader {
         return kv.getKey().size() + kv.getValue().size() + OVERHEAD_BYTES;
     }
 
-    /** Null if there is no such row: it was compacted away. */
+    /** Returns null if the record does not exist, because it was compacted. */
     @Nullable
     KeyValue get(long main, int sub) {
         var cacheKey = new CacheKey(main, sub);
@@ -83,9 +83,9 @@ final class KeyValueReader {
     }
 
     /**
-     * All selected pairs in their order; null if a row is missing.
+     * Returns the selected key-values in order, or null if a record is missing.
      *
-     * @param bypassCache whether they are unlikely to be read again, so that they stay out of the cache
+     * @param bypassCache true if they are unlikely to be read again, so that they are not added to the cache
      */
     @Nullable
     List<KeyValue> getAll(RangeSelection selection, boolean bypassCache) {
@@ -103,7 +103,7 @@ final class KeyValueReader {
                 var kv = KeyValueDecoder.parse(record);
                 keyValues[miss.position] = kv;
                 cacheable -= weight(kv);
-                // A large read must not push out everything else.
+                // A large read must not evict everything else.
                 if (cacheable >= 0) cache.put(new CacheKey(miss.main, miss.sub), kv);
             }
         });
@@ -111,8 +111,8 @@ final class KeyValueReader {
     }
 
     /**
-     * All selected pairs as they are stored, which is the encoding of a {@link KeyValue}; null if a row is missing. For a read
-     * that is so long that it would push all other pairs out of the cache.
+     * Returns the selected key-values as encoded {@link KeyValue}s, or null if a record is missing. Adds nothing to the
+     * cache, which a long read would flush.
      */
     byte @Nullable [][] getEncoded(RangeSelection selection) {
         var records = new byte[selection.size()][];
@@ -149,7 +149,7 @@ final class KeyValueReader {
         return true;
     }
 
-    // One pass over the rows in their own order, stepping over small gaps.
+    // Makes one pass over the records in storage order, and steps over small gaps instead of seeking.
     private boolean fetchByScan(List<Miss> misses, ResultSink sink) {
         Collections.sort(misses);
         var first = misses.getFirst();

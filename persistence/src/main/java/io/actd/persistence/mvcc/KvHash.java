@@ -4,10 +4,10 @@ import io.actd.persistence.backend.Bucket;
 import java.util.zip.CRC32C;
 
 /**
- * The hash of HashKV over history rows given in ascending order (spec MT-15, FM-75).
+ * Computes HashKV over revision records in ascending order (spec MT-15, FM-75).
  *
- * <p>The rules speak of <i>keep</i>: for every key its newest change at or below the hashed revision, unless that is a tombstone.
- * If keep is empty, no row is skipped for being absent from it.
+ * <p>The specification defines the set <i>keep</i>: for every key, its newest change at or below the hashed revision,
+ * unless that is a tombstone. If the set is empty, no record is skipped for being absent from it.
  */
 final class KvHash {
     private final CRC32C crc = new CRC32C();
@@ -20,7 +20,7 @@ final class KvHash {
         crc.update(Bucket.KEY.bucketName());
     }
 
-    /** Next row; {@code kept} tells if it is in keep. */
+    /** Adds the next record; {@code kept} is whether it is in the set <i>keep</i>. */
     void add(byte[] key, byte[] value, boolean kept) {
         long main = RevisionKeys.main(key);
         if (main <= compactRevision && !keepIsEmpty && !kept) return;

@@ -34,7 +34,7 @@ final class LeafEntries {
     private final char[] offsets;
     /** Null where the key is packed; empty if all are. */
     private final byte[][] keys;
-    /** Null where the packed history is the present one; empty if all are. */
+    /** Null where the packed history is current; empty if all are. */
     private volatile KeyHistory[] histories;
 
     private LeafEntries(byte[] packed, int prefixBytes, char[] offsets, byte[][] keys, KeyHistory[] histories) {
@@ -45,7 +45,7 @@ final class LeafEntries {
         this.histories = histories;
     }
 
-    /** The first entries of these arrays, at least one. The arrays are not kept. */
+    /** Packs the first {@code size} entries, at least one. The outer arrays are not retained. */
     static LeafEntries of(byte[][] keys, KeyHistory[] histories, int size) {
         int prefix = Math.min(PackedKeyMap.sharedBytes(keys[0], keys[size - 1]), MAX_PACKED_KEY_BYTES);
         int capacity = prefix;
@@ -79,7 +79,7 @@ final class LeafEntries {
         if (!isLong(key)) out.put(key, prefixBytes, key.length - prefixBytes);
     }
 
-    /** Sets an element of an array that is empty until it has one. */
+    /** Sets an element of a sparse array, which has length 0 until its first element is set. */
     private static <T> T[] with(T[] sparse, int size, int at, T element) {
         var all = sparse.length == 0 ? Arrays.copyOf(sparse, size) : sparse;
         all[at] = element;
@@ -102,7 +102,7 @@ final class LeafEntries {
         return bytes;
     }
 
-    /** Not to be modified. */
+    /** Returns a key. The array must not be modified. */
     byte[] key(int at) {
         var longKey = element(keys, at);
         if (longKey != null) return longKey;
@@ -119,7 +119,7 @@ final class LeafEntries {
                 : KeyHistory.unpack(ByteBuffer.wrap(packed).position(offsets[at] + 1));
     }
 
-    /** Returns by how much {@link #heapBytes} has grown. */
+    /** Returns the growth of {@link #heapBytes}. */
     long setHistory(int at, KeyHistory history) {
         var present = histories;
         var before = element(present, at);
@@ -140,7 +140,7 @@ final class LeafEntries {
         return Arrays.compareUnsigned(packed, 0, prefixBytes, key, 0, Math.min(prefixBytes, key.length));
     }
 
-    /** As {@link Arrays#binarySearch}: the place of the key, or the complement of the place where it belongs. */
+    /** Like {@link Arrays#binarySearch}: returns the position of the key, or the complement of its insertion point. */
     int search(byte[] key) {
         int prefixOrder = comparePrefix(key);
         if (prefixOrder != 0) return prefixOrder > 0 ? ~0 : ~size();
@@ -178,7 +178,7 @@ final class LeafEntries {
         return spliced(at, at + 1, new byte[0]);
     }
 
-    /** A copy with one entry, whose key has the prefix, instead of the entries from {@code from} to {@code to}, exclusive. */
+    /** Returns a copy in which one entry replaces the entries in [from, to). Its key must have the common prefix. */
     private LeafEntries spliced(int from, int to, byte[] key, KeyHistory history) {
         var out = ByteBuffer.allocate(maxEntryBytes(key));
         write(out, key, prefixBytes, history);
@@ -189,7 +189,7 @@ final class LeafEntries {
                 copy.packed, prefixBytes, copy.offsets, with(copy.keys, copy.size(), from, key), copy.histories);
     }
 
-    /** @param entry empty: none */
+    /** Returns a copy in which an encoded entry, or nothing if it is empty, replaces the entries in [from, to). */
     private LeafEntries spliced(int from, int to, byte[] entry) {
         int end = entry.length == 0 ? from : from + 1;
         var newOffsets = Arrays.copyOf(offsets, size() - to + end);
@@ -204,7 +204,7 @@ final class LeafEntries {
                 moved(histories, from, to, end));
     }
 
-    /** A copy in which the elements from {@code to} on begin at {@code end}, with nulls from {@code from} to there. */
+    /** Returns a copy in which the elements from {@code to} on start at {@code end}, with nulls in [from, end). */
     private static <T> T[] moved(T[] sparse, int from, int to, int end) {
         if (sparse.length == 0) return sparse;
         var copy = Arrays.copyOf(sparse, sparse.length - to + end);
@@ -213,7 +213,7 @@ final class LeafEntries {
         return copy;
     }
 
-    /** The same entries, packed anew if that is worth it. */
+    /** Returns a repacked copy if that saves enough memory, otherwise this object. */
     LeafEntries repackIfWorthwhile() {
         int packable = 0;
         int others = 0;
@@ -225,7 +225,7 @@ final class LeafEntries {
         return packable < REPACK_THRESHOLD && others > 0 ? this : pack(0, size());
     }
 
-    /** Some of the entries, at least one. */
+    /** Packs the entries in [from, to), at least one. */
     LeafEntries pack(int from, int to) {
         var someKeys = new byte[to - from][];
         var someHistories = new KeyHistory[to - from];

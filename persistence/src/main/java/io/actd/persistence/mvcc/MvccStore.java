@@ -16,26 +16,51 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The multi-version store: every revision of every key since the last compaction.
+ * The multi-version key-value store: every revision of every key since the last compaction.
  *
- * <p>One writer thread ({@link #write}, {@link #compact}); all reads may run on any thread meanwhile and see a single
- * revision. Reads never wait for the writer nor the writer for them.
+ * <p>One writer thread calls {@link #write} and {@link #compact}. Reads may run on any thread at the same time. They do
+ * not lock the index, so they never wait for a write or block one. The store guarantees:
+ *
+ * <ol>
+ * <li>Writes are atomic. A write adds its changes at {@code revision() + 1}, and {@link #revision} advances only when
+ *     all of them are readable. A read at or below {@link #revision} never sees a partial write.
+ * <li>{@link #revision} and {@link #compactedRevision} never decrease.
+ * <li>{@link #compactedRevision} advances before a compaction deletes anything. A read at revision R is therefore
+ *     complete if {@code compactedRevision() <= R} still holds <i>after</i> it.
+ * <li>A compaction postpones its deletions for an open {@link ReadTxn} or {@link RevisionReader} below it, for up to
+ *     one minute and only while the reader is in use. It marks the reader as invalid before it proceeds.
+ * </ol>
+ *
+ * <p>Reads are thus optimistic, and each result must be validated by guarantee 3 or 4:
+ *
+ * <ul>
+ * <li>{@link #range}, {@link #getAt}, {@link #history}, {@link #boundedHistory} and {@link #hashKv} validate their
+ *     results themselves. They retry or report the compaction; {@link #getAt} reports it as null.
+ * <li>{@link PagedRange} and {@link RevisionReader} validate each page, and throw {@link ReadCompactedException}. The
+ *     caller must abandon the read and close the reader. {@link IncrementalHash#value} is empty instead.
+ * <li>A caller that combines several reads, or must distinguish an absent key from a compacted one, must check
+ *     {@link #compactedRevision} after its last read.
+ * <li>{@link #readCost} and {@link #sizeAt} are unvalidated estimates. {@link #firstCreatedKey} and
+ *     {@link #lastCreatedKey} read the latest index, which may include a write in progress, so the caller must confirm
+ *     the key with a validated read.
+ * </ul>
  */
 public final class MvccStore {
-    /** The smallest {@link ReadCost} of a key: the time to visit it, and the memory of its decoded form. */
+    /**
+     * The minimum {@link ReadCost} of a key, which accounts for the time to visit it and the memory of its decoded
+     * form.
+     */
     public static final int MIN_KEY_COST_BYTES = 512;
 
-    /** About how many bytes are rewritten at a time when space is given back. */
+    /** The approximate number of bytes that one step of a defragmentation rewrites. */
     private static final long RECLAIM_CHUNK_BYTES = 4 << 20;
 
     private static final long MIN_RECLAIMABLE_BYTES = 16 << 20;
 
-    /** Sorts behind every id of eight bytes, and behind every name. */
+    /** Sorts after every eight-byte id and every name. */
     private static final byte[] AFTER_ALL_KEYS = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
-    // A read picks its revision, reads without any lock, and then looks at the compacted revision again. If that has
-    // passed the revision of the read, pairs may be missing, and the answer is thrown away.
 
-    /** Called while loading, for each live pair that has a lease. */
+    /** Called during loading for each live key that has a lease. */
     @FunctionalInterface
     public interface LeaseAttachmentListener {
         void onAttached(ByteString key, long lease);
@@ -49,13 +74,13 @@ public final class MvccStore {
     private final CompactionQueue compactions;
     private final OpenReads openReads;
     private final OperationCounters operations = new OperationCounters();
-    // Keys and values of all rows of bucket key; those of other buckets are few and small.
+    // Covers only bucket {@code key}, because the records of other buckets are few and small.
     private final RecordStats recordStats;
     private final Object defragmentLock = new Object();
     private volatile long reclaimedBytes;
     // Monotonic.
     private volatile long revision;
-    // Monotonic; raised before anything is removed.
+    // Monotonic; advanced before anything is deleted.
     private volatile long compactedRevision;
     private volatile long keyCount;
     // Writer only.
@@ -95,7 +120,7 @@ public final class MvccStore {
                 environment.memory().of(MemoryBudgets.Budget.CACHE).limitBytes());
     }
 
-    /** As {@link #load(BufferedBackend, Environment, LeasedPairs)}, with a cache of so many bytes. */
+    /** Like {@link #load(BufferedBackend, Environment, LeaseAttachmentListener)}, with the given cache size. */
     public static MvccStore load(
             BufferedBackend backend, Environment environment, LeaseAttachmentListener leaseListener, long cacheBytes) {
         var loader = new StoreLoader(
@@ -104,63 +129,65 @@ public final class MvccStore {
         return new MvccStore(backend, environment, loader, leaseListener, cacheBytes);
     }
 
-    /** Main revision of the last finished write; 1 in a new store (spec R-1). */
+    /** Returns the main revision of the last committed write, which is 1 in a new store (spec R-1). */
     public long revision() {
         return revision;
     }
 
-    /** Last accepted compaction, -1 if none (spec FM-66). */
+    /** Returns the revision of the last accepted compaction, or -1 if there was none (spec FM-66). */
     public long compactedRevision() {
         return compactedRevision;
     }
 
-    /** Live keys now. */
+    /** Returns the number of live keys. */
     public long keyCount() {
         return keyCount;
     }
 
-    /** An estimate of the heap that the key index takes, in bytes, with room for deleting every key. */
+    /** Estimates the heap used by the key index in bytes, including the capacity to delete every key. */
     public long indexBytes() {
         return index.heapBytes();
     }
 
-    /** The heap that cached key-values take, in bytes. */
+    /** Returns the heap used by cached key-values, in bytes. */
     public long cacheBytes() {
         return keyValueReader.cachedBytes();
     }
 
-    /** Reads and writes since it was loaded. */
+    /** Returns the counters of reads and writes since the store was loaded. */
     public OperationCounters operations() {
         return operations;
     }
 
-    /** Bytes on disk and waiting to get there. */
+    /** Returns the size on disk plus the size of the write buffer, in bytes. */
     public long sizeBytes() {
         return backend.sizeBytes();
     }
 
-    /** Bytes of the rows that were loaded or written since. Monotonic. */
+    /** Returns the total size of the records that were loaded or written since, in bytes. Monotonic. */
     public long writtenBytes() {
         return recordStats.addedBytes();
     }
 
-    /** Bytes of the rows no compaction has removed: what would be left of {@link #sizeBytes} at best. */
+    /**
+     * Returns the size of the records that no compaction has deleted: the lower bound of {@link #sizeBytes} after a
+     * defragmentation.
+     */
     public long sizeInUseBytes() {
         return recordStats.bytes();
     }
 
     /**
-     * All rows as of the last flush, with upper limits for bucket {@code key}, for readers that must know its size before they
-     * read it.
+     * A view of the last flush with upper bounds for bucket {@code key}, for readers that need its size in advance.
      *
-     * @param maxBytes of their keys and values
+     * @param maxBytes the bound for the total size of keys and values
      */
     public record FlushedView(Backend.View view, long maxRecords, long maxBytes) {}
 
-    /** Its view must be closed. */
+    /** Returns the last flush with its size bounds. The view must be closed. */
     public FlushedView flushedView() {
-        // The order matters: rows counted as removed before are surely not in the view, and rows in the view are surely
-        // counted as added after.
+        // The order matters: records counted as removed before opening the view cannot be in it, and records in the
+        // view are counted as added afterwards.
         long removed = recordStats.removed();
         long removedBytes = recordStats.removedBytes();
         var view = backend.flushedView();
@@ -168,10 +195,10 @@ public final class MvccStore {
     }
 
     /**
-     * Pairs of the range (spec RG-4 to RG-8).
+     * Reads the key-values of a range (spec RG-4 to RG-8).
      *
-     * @param atRevision 0 or less: newest
-     * @param limit 0: all; -1: count only, no pairs
+     * @param atRevision 0 or less for the current revision
+     * @param limit 0 for no limit, -1 to only count
      */
     public RangeResult range(KeyRange range, long atRevision, long limit) {
         operations.recordRange();
@@ -185,12 +212,12 @@ public final class MvccStore {
                 if (result == null) throw missingRecord(at);
                 return result;
             }
-            // A compaction came in between: try again, and either see it or read at a newer revision.
+            // A compaction intervened. The retry either reports it or reads at a newer revision.
         }
     }
 
     /**
-     * Begins reads at this revision and later ones. The result must be closed.
+     * Opens a transaction for reads at this revision or later ones. It must be closed.
      *
      * @throws ReadCompactedException if the revision is compacted
      */
@@ -202,17 +229,17 @@ public final class MvccStore {
     }
 
     /**
-     * What a read of the first key-values of a range takes.
+     * The cost of reading the first key-values of a range.
      *
-     * @param keyValues how many it finds
-     * @param bytes their length, where each key that it visits counts at least {@link #MIN_KEY_COST_BYTES}
+     * @param keyValues the number of key-values found
+     * @param bytes their size, where each visited key counts at least {@link #MIN_KEY_COST_BYTES}
      */
     public record ReadCost(long keyValues, long bytes) {}
 
     /**
-     * Estimates a read from the index alone. It stops after the key with which the cost exceeds {@code maxBytes}.
+     * Estimates a read from the index alone, and stops after the key at which the cost exceeds {@code maxBytes}.
      *
-     * @param limit the number of key-values to read; 0 or less: all
+     * @param limit the number of key-values to read, 0 or less for all
      */
     public ReadCost readCost(KeyRange range, ReadRevision at, long limit, long maxBytes) {
         long found = 0;
@@ -227,19 +254,25 @@ public final class MvccStore {
         return new ReadCost(found, bytes);
     }
 
-    /** The live key of the range that was created first, null if there is none. Reads no row. */
+    /**
+     * Returns the live key in the range with the smallest create revision, or null if there is none. Reads only the
+     * index.
+     */
     public @Nullable ByteString firstCreatedKey(KeyRange range) {
         var first = index.slice(range).firstCreatedKey();
         return first == null ? null : ByteString.copyFrom(first);
     }
 
-    /** As {@link #firstCreatedKey}, of those created before that revision the last. */
+    /** Like {@link #firstCreatedKey}, for the greatest create revision below {@code before}. */
     public @Nullable ByteString lastCreatedKey(KeyRange range, long before) {
         var last = index.slice(range).lastCreatedKey(before);
         return last == null ? null : ByteString.copyFrom(last);
     }
 
-    /** The pair as of a revision, null if absent, compacted or in the future: for prev_kv of events (spec W-12). */
+    /**
+     * Returns a key-value as of a revision, as for the prev_kv of an event (spec W-12). Returns null if the key is
+     * absent, or the revision is compacted or in the future.
+     */
     public @Nullable KeyValue getAt(ByteString key, long atRevision) {
         if (atRevision <= 0 || checkRevision(atRevision, revision) != null) return null;
         var result = reader.read(KeyRange.of(key, ByteString.EMPTY), atRevision, 0, atRevision);
@@ -248,9 +281,9 @@ public final class MvccStore {
         return result.kvs().isEmpty() ? null : result.kvs().getFirst();
     }
 
-    /** Begins a write at {@code revision() + 1}. Writer thread; at most one open. */
+    /** Begins a write at {@code revision() + 1}. Writer thread only; at most one write may be open. */
     public WriteTxn write() {
-        if (writing) throw new IllegalStateException("the write before has not ended");
+        if (writing) throw new IllegalStateException("the previous write has not been committed");
         writing = true;
         return new StoreWriteTxn(this, index, reader, backend);
     }
@@ -264,7 +297,10 @@ public final class MvccStore {
         revision = newRevision;
     }
 
-    /** The refusal that a read at that revision gets now: {@link EtcdError#COMPACTED}, {@link EtcdError#FUTURE_REVISION} or null. */
+    /**
+     * Returns the error of a read at this revision: {@link EtcdError#COMPACTED}, {@link EtcdError#FUTURE_REVISION}, or
+     * null if it is readable.
+     */
     public @Nullable EtcdError checkRevision(long atRevision) {
         return checkRevision(atRevision, revision);
     }
@@ -276,21 +312,21 @@ public final class MvccStore {
     }
 
     static IllegalStateException missingRecord(long revision) {
-        return new IllegalStateException("the index names a row that is not stored, read at revision " + revision);
+        return new IllegalStateException("the index refers to a missing record, read at revision " + revision);
     }
 
     /**
-     * Events of revisions {@code from..to} (inclusive), oldest first, restricted to keys the filter accepts; blocking
-     * I/O. Stops after {@code maxRevisions} distinct revisions or about {@code maxBytes}, or after reading a multiple
-     * of that without a match, but never inside a revision.
+     * Returns the events of revisions {@code from..to} (inclusive) whose keys match the filter, oldest first. Blocking
+     * I/O. Stops after {@code maxRevisions} revisions, after about {@code maxBytes}, or after scanning a multiple of
+     * that without a match, but never inside a revision.
      */
     public HistoryPage history(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
         return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, Long.MAX_VALUE));
     }
 
     /**
-     * As {@link #history(long, long, Predicate, int, long)}, in at most twice {@code maxBytes} of heap: the page ends before a
-     * revision that is larger than {@code maxBytes}. Use {@link #readRevision} for that one.
+     * Like {@link #history(long, long, Predicate, int, long)}, but uses at most twice {@code maxBytes} of heap: the
+     * page ends before a revision that is larger than {@code maxBytes}. Use {@link #readRevision} for that revision.
      */
     public HistoryPage boundedHistory(long from, long to, Predicate<ByteString> keys, int maxRevisions, long maxBytes) {
         return history(from, to, new HistoryReader(keys, maxRevisions, maxBytes, maxBytes));
@@ -305,10 +341,12 @@ public final class MvccStore {
     }
 
     /**
-     * @param error {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, else null
-     * @param revisions those with at least one matching event
-     * @param nextRevision where to go on; {@code to + 1} when all was read, but at most {@code revision() + 1}
-     * @param nextIsLarge the page ends because {@code nextRevision} is too large for any page
+     * One page of past events.
+     *
+     * @param error {@link EtcdError#COMPACTED} if {@code from} is below the compacted revision, otherwise null
+     * @param revisions the revisions with at least one matching event
+     * @param nextRevision where to continue: {@code to + 1} if everything was read, but at most {@code revision() + 1}
+     * @param nextIsLarge whether the page ends because {@code nextRevision} is too large for any page
      */
     public record HistoryPage(
             @Nullable EtcdError error, List<RevisionEvents> revisions, long nextRevision, boolean nextIsLarge) {
@@ -329,21 +367,28 @@ public final class MvccStore {
         return new RevisionReader(source, atRevision, range, withPrevious);
     }
 
-    /** The encoded size of the pair that {@link #getAt} would read, 0 if there is none. Reads no row. */
+    /**
+     * Returns the encoded size of the key-value that {@link #getAt} would return, or 0 if there is none. Reads only the
+     * index.
+     */
     public int sizeAt(ByteString key, long atRevision) {
         var history = index.get(key.toByteArray());
         int at = history == null ? -1 : history.find(atRevision);
         return history == null || at < 0 ? 0 : history.recordBytes(at);
     }
 
-    /** Accepts a compaction: reads below are refused from now on. Writer thread. Null if accepted (spec C-1). */
+    /**
+     * Accepts a compaction, so that reads below it fail from now on. Writer thread only.
+     *
+     * @return null if it was accepted, otherwise the error (spec C-1)
+     */
     public @Nullable EtcdError compact(long atRevision) {
         long previous = compactedRevision;
         if (atRevision <= previous) return EtcdError.COMPACTED;
         if (atRevision > revision) return EtcdError.FUTURE_REVISION;
         backend.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(atRevision));
         compactedRevision = atRevision;
-        // Each compaction includes the ones before it, so a long queue can skip one. Its hash is then unknown.
+        // Each compaction subsumes the earlier ones, so a full queue can drop one. The hash is then unknown.
         compactions.add(compaction(atRevision, previous, compactions.dropLastIfFull()));
         return null;
     }
@@ -362,26 +407,33 @@ public final class MvccStore {
     }
 
     /**
-     * The physical part of the oldest unfinished compaction, null if there is none or its acceptance is not flushed
-     * yet: ask again after each flush and after each finished run. Steps block; one thread at a time.
+     * Returns the physical part of the oldest pending compaction, or null if there is none or it is not flushed yet.
+     * Call it again after each flush and each finished run. Steps block, and must run on one thread at a time.
      */
     public @Nullable CompactionRun compactionRun() {
         return compactions.nextRunnable();
     }
 
-    /** Removes old rows in batches; each step is durable on its own, the last marks it finished (spec C-4, D11). */
+    /**
+     * Deletes compacted records in batches. Each step is durable, and the last one records that the compaction is
+     * finished (spec C-4, D11).
+     */
     public interface CompactionRun {
         long revision();
 
-        /** Looks at up to {@code maxRecords} rows and removes what is not kept; false when finished and marked. */
+        /**
+         * Scans up to {@code maxRecords} records and deletes the compacted ones. Returns false once the compaction is
+         * finished.
+         */
         boolean step(int maxRecords);
     }
 
     /**
-     * HashKV (spec MT-15, FM-75): equal on all members at the same revision and compacted revision, whatever is
-     * flushed or removed yet. At one of the last compacted revisions, the hash taken then (FM-76). Blocking I/O.
+     * Computes HashKV (spec MT-15, FM-75). All members with the same revision and compacted revision get the same hash,
+     * whatever they have flushed or deleted. At the revision of a recent compaction, returns the hash that it computed
+     * (FM-76). Blocking I/O.
      *
-     * @param atRevision 0: newest; less: before everything, as in etcd
+     * @param atRevision 0 for the current revision; a negative value hashes nothing, as in etcd
      */
     public HashResult hashKv(long atRevision) {
         if (atRevision > 0) {
@@ -402,8 +454,8 @@ public final class MvccStore {
     }
 
     /**
-     * Takes the hash of {@link #hashKv} step by step. The hash is only valid if {@code compacted} stays the {@link
-     * #compactedRevision} until its end.
+     * Returns an incremental form of {@link #hashKv}. The hash is only valid if {@code compacted} remains the
+     * {@link #compactedRevision} until it is finished.
      *
      * @param atRevision not above {@link #revision}
      */
@@ -411,20 +463,21 @@ public final class MvccStore {
         return new IncrementalHash(backend, index, atRevision, compacted, this::compactedRevision);
     }
 
-    /** The hash that the compaction at that revision has left, if it is one of the last (spec FM-76). */
+    /** Returns the hash computed by the compaction at this revision, if it is a recent one (spec FM-76). */
     public Optional<HashResult> compactionHash(long atRevision) {
         return compactions.hashAt(atRevision);
     }
 
-    /** The hash of the last finished compaction; empty if there was none since the store was opened. */
+    /** Returns the hash of the last finished compaction, or empty if there was none since the store was opened. */
     public Optional<HashResult> lastCompactionHash() {
         return compactions.lastHash();
     }
 
     /**
-     * Gives the space of removed rows back, a slice at a time: flushes take their turns in between. Blocking I/O.
+     * Returns the space of deleted records to the file system, in chunks so that flushes can run in between. Blocking
+     * I/O.
      *
-     * @param pause called after each slice with the nanoseconds that it took, to let others have disk and processor
+     * @param pause called after each chunk with its duration in nanoseconds, so that the caller can yield disk and CPU
      */
     public void defragment(LongConsumer pause) {
         synchronized (defragmentLock) {
@@ -433,7 +486,10 @@ public final class MvccStore {
         }
     }
 
-    /** Whether compactions have removed enough since the last {@link #defragment}: 16 MiB, and a quarter of the rows that are left. */
+    /**
+     * Returns whether compactions have deleted enough since the last {@link #defragment}: at least 16 MiB, and a
+     * quarter of the size in use.
+     */
     public boolean isFragmented() {
         return recordStats.removedBytes() - reclaimedBytes >= Math.max(MIN_RECLAIMABLE_BYTES, sizeInUseBytes() / 4);
     }
@@ -453,7 +509,7 @@ public final class MvccStore {
         }
     }
 
-    /** Answer of HashKV; {@code error} null if fine. */
+    /** The result of HashKV; {@code error} is null on success. */
     public record HashResult(
             @Nullable EtcdError error, int hash, long compactRevision, long hashRevision, long storeRevision) {
         HashResult at(long newStoreRevision) {

@@ -6,17 +6,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The revisions at which long reads are under way. A compaction leaves the rows below it alone until these reads have ended, but
- * no longer than {@link #MAX_WAIT_NANOS}: then it overtakes them. Thread-safe.
+ * Tracks the revisions of long-running reads. A compaction postpones its deletions until the reads below it have
+ * finished, but for at most {@link #MAX_WAIT_NANOS}. After that it invalidates them. Thread-safe.
  */
 final class OpenReads {
-    /** A client that takes its answer more slowly than this must ask again. */
+    /** A client that consumes its response more slowly than this must retry. */
     static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A read that was not continued for this long counts as abandoned: compactions no longer wait for it. */
+    /** A read that is idle for this long counts as abandoned, and compactions no longer wait for it. */
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** One read. */
+    /** A registered read. */
     static final class OpenRead {
         private final long revision;
         private volatile boolean invalidated;
@@ -27,7 +27,7 @@ final class OpenReads {
             this.lastUsedNanos = now;
         }
 
-        /** True if rows it needs may be gone. */
+        /** Returns true if records that the read needs may have been deleted. */
         boolean isInvalidated() {
             return invalidated;
         }
@@ -40,7 +40,7 @@ final class OpenReads {
         this.clock = clock;
     }
 
-    /** To be called before the reader looks whether the revision is compacted. */
+    /** Must be called before the reader checks whether the revision is compacted. */
     OpenRead register(long revision) {
         var read = new OpenRead(revision, clock.nanoTime());
         reads.add(read);
@@ -55,7 +55,7 @@ final class OpenReads {
         reads.remove(read);
     }
 
-    /** Whether a compaction, accepted so long ago, may remove rows now. */
+    /** Returns whether a compaction may start deleting, and invalidates the reads that it no longer waits for. */
     boolean tryStartCompaction(long compactedRevision, long acceptedNanos) {
         long now = clock.nanoTime();
         boolean waited = now - acceptedNanos > MAX_WAIT_NANOS;

@@ -10,31 +10,32 @@ public final class OperationCounters {
     private final LongAdder txns = new LongAdder();
     private final LongAdder putBytes = new LongAdder();
 
-    /** Ranges read, compares and previous pairs included. */
+    /** Returns the number of ranges read, including compares and previous key-values. */
     public long ranges() {
         return ranges.sum();
     }
 
+    /** Returns the number of puts, including those in txns. */
     public long puts() {
         return puts.sum();
     }
 
-    /** Deletions asked for, whatever they found. */
+    /** Returns the number of delete operations, whether or not they deleted anything. */
     public long deletes() {
         return deletes.sum();
     }
 
-    /** Reads and writes that consisted of more than one of these. */
+    /** Returns the number of reads and writes that had more than one operation. */
     public long txns() {
         return txns.sum();
     }
 
-    /** Keys and values of the puts. */
+    /** Returns the total size of the keys and values that were put. */
     public long putBytes() {
         return putBytes.sum();
     }
 
-    /** Goes on with the counts of the store that this one replaces. */
+    /** Adds the counts of the store that this one replaces. */
     public void addAll(OperationCounters before) {
         ranges.add(before.ranges());
         puts.add(before.puts());
@@ -43,7 +44,7 @@ public final class OperationCounters {
         putBytes.add(before.putBytes());
     }
 
-    /** Counts a read that consists of so many ranges. */
+    /** Counts a read-only request with the given number of ranges. */
     public void recordRead(int rangesRead) {
         recordTxn(rangesRead, 0, 0, 0);
     }

@@ -34,12 +34,12 @@ public final class PackedKeyMap {
     private volatile long size;
     private volatile long heapBytes;
 
-    // Where the last change was. Keys often come in ascending order, and the search for the next one begins there.
+    // The position of the last update. Keys often arrive in ascending order, so the next search starts there.
     private byte[] lastBlock = LOWEST;
     private byte[] lastKey = LOWEST;
     private int lastStart;
 
-    /** The number of entries. */
+    /** Returns the number of entries. */
     public long size() {
         return size;
     }
@@ -158,7 +158,7 @@ public final class PackedKeyMap {
         final byte[] base;
         final long baseValue;
         final byte[] block;
-        /** Offset behind the current entry. */
+        /** The offset after the current entry. */
         int end = Long.BYTES;
         /** Offset of the current entry; the block's length after the last one. */
         int start;

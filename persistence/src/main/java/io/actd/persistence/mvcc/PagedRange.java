@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range that is read page by page at one revision. Between pages it holds only the last key, and no part of the index.
+ * A range that is read page by page at one revision. Between pages it holds only the last key, and no part of the
+ * index.
  *
- * <p>One thread at a time. All methods throw {@link ReadCompactedException} as its {@link ReadTxn} describes.
+ * <p>Not thread-safe. All methods throw {@link ReadCompactedException} as described in {@link ReadTxn}.
  */
 public final class PagedRange {
     /**
@@ -61,7 +62,7 @@ public final class PagedRange {
         return new Size(found, bytes, maxRecordBytes);
     }
 
-    /** As {@link #nextEncoded} without a limit on their number, decoded. */
+    /** Like {@link #nextEncoded}, but decodes the key-values and does not limit their number. */
     public List<KeyValue> next(long maxBytes) {
         return nextEncoded(Long.MAX_VALUE, maxBytes).stream()
                 .map(KeyValueDecoder::parse)
@@ -69,8 +70,8 @@ public final class PagedRange {
     }
 
     /**
-     * Returns the next key-values, each as an encoded {@link KeyValue}. The page ends with the one that reaches {@code maxRecords} or
-     * {@code maxBytes}. It is empty at the end of the range. Blocking I/O.
+     * Returns the next page of encoded {@link KeyValue}s, which ends with the one that reaches {@code maxRecords} or
+     * {@code maxBytes}. Returns an empty list at the end of the range. Blocking I/O.
      */
     public List<byte[]> nextEncoded(long maxRecords, long maxBytes) {
         if (finished) return List.of();

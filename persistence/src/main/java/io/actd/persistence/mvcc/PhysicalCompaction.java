@@ -9,11 +9,11 @@ import io.actd.persistence.mvcc.MvccStore.HashResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the rows up to the compacted revision, removes from the index and the engine what readers may no longer ask for, and
- * hashes the rows on the way as they were before (spec FM-67, FM-76).
+ * Scans the records up to the compacted revision, and deletes the unreachable ones from the index and the backend. It
+ * also hashes the records as they were before the compaction (spec FM-67, FM-76).
  *
- * <p>The index says which rows stay, and removing rows does not change that for the others. So an interrupted walk is simply done
- * again from the start.
+ * <p>The index determines which records are retained, and deleting one does not affect the others. An interrupted
+ * compaction can therefore simply restart from the beginning.
  */
 final class PhysicalCompaction implements CompactionRun {
     /** Flushes wait while a step runs, so a step over large values ends early. */
@@ -33,7 +33,11 @@ final class PhysicalCompaction implements CompactionRun {
     private @Nullable KvHash hash;
     private boolean finished;
 
-    /** @param resumed rows may be missing already, so the hash would be wrong and is not kept */
+    /**
+     * Creates a compaction.
+     *
+     * @param resumed true if records may already be missing, in which case the hash would be wrong and is discarded
+     */
     PhysicalCompaction(
             long revision,
             long previousCompact,
@@ -64,7 +68,7 @@ final class PhysicalCompaction implements CompactionRun {
     @Override
     public boolean step(int maxRecords) {
         if (finished) return false;
-        // Reads that begin now can not be below it.
+        // Reads that start from now on cannot be below this revision.
         if (hash == null && !openReads.tryStartCompaction(revision, acceptedNanos)) return true;
         if (hash == null) hash = new KvHash(previousCompact, !index.anyLiveAt(revision));
         var removed = new WriteBatch();

@@ -5,7 +5,7 @@ import io.actd.protocol.mvcc.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads pairs at one revision: the index says where they are, the rows say what they are. Any thread. */
+/** Reads key-values at one revision: looks up their revisions in the index, then fetches the records. Thread-safe. */
 final class RangeReader {
     private static final int MIN_PAGE_KEYS = 100;
 
@@ -18,9 +18,9 @@ final class RangeReader {
     }
 
     /**
-     * As {@link MvccStore#range} at a revision known to be readable.
+     * Like {@link MvccStore#range}, at a revision that was readable when the read began.
      *
-     * @return null if a row is missing, which only a compaction that came meanwhile can explain
+     * @return null if a record is missing, which only a concurrent compaction can explain
      */
     @Nullable
     RangeResult read(KeyRange range, long revision, long limit, long storeRevision) {

@@ -2,7 +2,7 @@ package io.actd.persistence.mvcc;
 
 import java.util.Arrays;
 
-/** Which rows a read needs, in the order of its answer. */
+/** The revisions of the records that a read needs, in the order of its result. */
 final class RangeSelection {
     private long[] mains = new long[16];
     private int[] subs = new int[16];

@@ -2,12 +2,12 @@ package io.actd.persistence.mvcc;
 
 import java.io.Serial;
 
-/** A compaction has removed rows that a long read still needed. */
+/** Thrown if a compaction may have deleted records that a long-running read still needs. */
 public final class ReadCompactedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     ReadCompactedException(long revision) {
-        super("a compaction has overtaken a read at revision " + revision, null, false, false);
+        super("a compaction has invalidated a read at revision " + revision, null, false, false);
     }
 }

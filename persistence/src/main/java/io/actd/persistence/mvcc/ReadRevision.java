@@ -7,12 +7,12 @@ package io.actd.persistence.mvcc;
  * @param subLimit of revision {@code main}, it sees the changes whose sub revision is below this
  */
 public record ReadRevision(long main, int subLimit) {
-    /** After all changes of that revision. */
+    /** Returns the point after all changes of a revision. */
     public static ReadRevision of(long main) {
         return new ReadRevision(main, Integer.MAX_VALUE);
     }
 
-    /** The newest revision whose changes the read sees completely. */
+    /** Returns the newest revision whose changes the read sees completely. */
     public long complete() {
         return subLimit == Integer.MAX_VALUE ? main : main - 1;
     }

@@ -3,10 +3,10 @@ package io.actd.persistence.mvcc;
 import io.actd.persistence.mvcc.OpenReads.OpenRead;
 
 /**
- * Reads that may take long. While it is open, compactions keep the revisions that it needs: for up to a minute, and only while it
- * is in use. After that its reads throw {@link ReadCompactedException}.
+ * A transaction for long-running reads. While it is open and in use, compactions retain the revisions that it needs for
+ * up to a minute. After that its reads throw {@link ReadCompactedException}.
  *
- * <p>One thread at a time; {@link #close} on any thread.
+ * <p>Not thread-safe, except for {@link #close}.
  */
 public final class ReadTxn implements AutoCloseable {
     private final KeyIndex index;

@@ -1,6 +1,9 @@
 package io.actd.persistence.mvcc;
 
-/** How many rows bucket {@code key} has, and the bytes of their keys and values. One thread adds, one removes, any may ask. */
+/**
+ * Counts the records of bucket {@code key} and the bytes of their keys and values. One thread adds, one removes, and
+ * any thread may read.
+ */
 final class RecordStats {
     private volatile long added;
     private volatile long addedBytes;
@@ -42,7 +45,7 @@ final class RecordStats {
         return removedBytes;
     }
 
-    /** Bytes now, or a moment ago. */
+    /** Returns the current size, which may be slightly stale. */
     long bytes() {
         long gone = removedBytes;
         return addedBytes - gone;

@@ -18,7 +18,7 @@ public record RevisionEvents(long revision, List<Event> events) {
         return new RevisionEvents(revision, List.of());
     }
 
-    /** Whether the events were left out. Every revision has at least one. */
+    /** Returns whether the events were omitted. Every revision has at least one. */
     public boolean isOmitted() {
         return events.isEmpty();
     }

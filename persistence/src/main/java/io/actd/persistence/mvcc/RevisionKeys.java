@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Keys of the rows of bucket {@code key}: {@code main '_' sub}, numbers as 8 bytes big endian, and a trailing {@code t}
- * for a deletion (spec FM-65).
+ * Encodes the keys of bucket {@code key}: {@code main '_' sub} as 8-byte big-endian numbers, with a trailing {@code t}
+ * for a tombstone (spec FM-65).
  */
 final class RevisionKeys {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -25,7 +25,7 @@ final class RevisionKeys {
         return key;
     }
 
-    /** Sorts before every row of {@code main} and behind every row before it. */
+    /** Returns the smallest possible key of a main revision. */
     static byte[] start(long main) {
         return put(main, 0);
     }

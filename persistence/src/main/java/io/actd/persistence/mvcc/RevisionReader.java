@@ -21,7 +21,7 @@ public final class RevisionReader implements AutoCloseable {
     /** The sub revision after the last page. */
     public static final int END = Integer.MAX_VALUE;
 
-    /** A page also ends after this many rows, whether they are in the range or not. */
+    /** A page also ends after this many records, whether or not they are in the range. */
     private static final int MAX_PAGE_RECORDS = 4096;
 
     /**
@@ -33,7 +33,9 @@ public final class RevisionReader implements AutoCloseable {
     public record Change(int sub, Event event, int sizeBytes) {}
 
     /**
-     * @param changes in order; may be empty before the end
+     * One page of a revision.
+     *
+     * @param changes in order; may be empty even if more pages follow
      * @param nextSub where the next page begins, or {@link #END}
      */
     public record Page(List<Change> changes, int nextSub) {}
@@ -68,7 +70,10 @@ public final class RevisionReader implements AutoCloseable {
         this.openedBeforeCompaction = !isCompacted();
     }
 
-    /** The changes from a sub revision on: as many as fit into {@code maxBytes}, or a single larger one. Reads no previous value. */
+    /**
+     * Reads the changes from a sub revision on: as many as fit into {@code maxBytes}, or a single larger one. Reads no
+     * previous value.
+     */
     public Page read(int fromSub, long maxBytes) {
         source.openReads().touch(read);
         var page = scan(fromSub, maxBytes);
@@ -99,7 +104,7 @@ public final class RevisionReader implements AutoCloseable {
         return new Page(changes, END);
     }
 
-    /** For a revision with many rows the index tells where those of the range are. Most watches have none of them. */
+    /** For a revision with many records, the index locates those in the range. For most watches there are none. */
     private Span span() {
         var existing = span;
         if (existing == null) {
@@ -126,11 +131,11 @@ public final class RevisionReader implements AutoCloseable {
                 last = Math.max(last, history.sub(at));
             }
         }
-        // A compaction at this very revision keeps the rows of its deletions, but removes them from the index.
+        // A compaction at exactly this revision keeps its tombstone records, but removes them from the index.
         return source.compactedRevision().getAsLong() >= revision ? new Span(0, END - 1) : new Span(first, last);
     }
 
-    /** The events of these changes, with {@code prev_kv} if the reader was opened for that. */
+    /** Returns the events of these changes, with {@code prev_kv} if the reader was opened for that. */
     public List<Event> events(List<Change> changes) {
         var selection = new RangeSelection();
         for (var change : changes) {

@@ -6,21 +6,21 @@ import io.actd.protocol.mvcc.Event;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** The rows of revisions as a file holds them, for tools that open no store. */
+/** Encodes and decodes revision records, for offline tools that do not open a store. */
 public final class RevisionRecords {
-    /** Takes a row. */
+    /** Receives records of any bucket. */
     @FunctionalInterface
     public interface BucketWriter {
         void put(Bucket bucket, byte[] key, byte[] value);
     }
 
-    /** Tells all rows of bucket {@code key} in ascending order, as often as it is asked. */
+    /** Supplies all records of bucket {@code key} in ascending order. May be called more than once. */
     @FunctionalInterface
     public interface Source {
         void forEach(RecordConsumer records) throws IOException;
     }
 
-    /** Takes a row of bucket {@code key}. */
+    /** Receives records of bucket {@code key}. */
     @FunctionalInterface
     public interface RecordConsumer {
         void accept(byte[] key, byte[] value);
@@ -28,21 +28,22 @@ public final class RevisionRecords {
 
     private RevisionRecords() {}
 
-    /** The revision of a row of bucket {@code key}. */
+    /** Returns the main revision in the key of a record. */
     public static long main(byte[] key) {
         return RevisionKeys.main(key);
     }
 
+    /** Returns whether the key of a record marks a deletion. */
     public static boolean isTombstone(byte[] key) {
         return RevisionKeys.isTombstone(key);
     }
 
-    /** The user's key; empty for the row of a revision without keys. */
+    /** Returns the user's key in the value of a record, which is empty for the placeholder of {@link #bumpRevision}. */
     public static byte[] userKey(byte[] value) {
         return KeyValueDecoder.key(value);
     }
 
-    /** Tells the row of a change, as the store that made it has it; {@code sub} is the change's place within its revision. */
+    /** Encodes an event as the record that the store wrote for it; {@code sub} is its position within its revision. */
     public static void encode(Event change, int sub, RecordConsumer records) {
         var kv = change.getKv();
         if (change.getType() == Event.EventType.PUT) {
@@ -53,15 +54,18 @@ public final class RevisionRecords {
         }
     }
 
-    /** Raises a store to a revision without keys, and lets everything before it be compacted (spec FM-65, FM-68). */
+    /**
+     * Advances a store to a revision with a placeholder record, and schedules a compaction at that revision (spec
+     * FM-65, FM-68).
+     */
     public static void bumpRevision(long revision, BucketWriter store) {
         store.put(Bucket.KEY, RevisionKeys.put(revision, 0), new byte[0]);
         store.put(Bucket.META, CompactionQueue.SCHEDULED, RevisionKeys.start(revision));
     }
 
     /**
-     * The revision up to which the store is compacted, or is to be, if this row of bucket {@code meta} names it (spec FM-68);
-     * else -1.
+     * Returns the scheduled or finished compaction revision in a record of bucket {@code meta}, or -1 for any other
+     * record (spec FM-68).
      */
     public static long compactedRevision(byte[] key, byte[] value) {
         boolean isCompactionKey =
@@ -70,9 +74,9 @@ public final class RevisionRecords {
     }
 
     /**
-     * As {@link MvccStore#hashKv}. Holds the keys, but no values.
+     * Like {@link MvccStore#hashKv}. Holds all keys in memory, but no values.
      *
-     * @param compactedRevision -1 if nothing ever was
+     * @param compacted the compacted revision, or -1 if there is none
      */
     public static MvccStore.HashResult hashKv(Source records, long compactedRevision, long atRevision)
             throws IOException {

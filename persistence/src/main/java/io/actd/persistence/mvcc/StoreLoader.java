@@ -3,16 +3,20 @@ package io.actd.persistence.mvcc;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Rebuilds the index from the rows, which arrive in order of revision (spec FM-66). */
+/** Rebuilds the key index from the records, which arrive in revision order (spec FM-66). */
 final class StoreLoader {
     private final IndexBuilder index;
-    // Leases of live pairs that have one.
+    // The lease of each live key that has one.
     private final PackedKeyMap leases = new PackedKeyMap();
     private long lastMain;
     private long records;
     private long recordBytes;
 
-    /** @param sortBytes memory for sorting the keys; once it is used up, loading goes on more slowly */
+    /**
+     * Creates a loader.
+     *
+     * @param sortBytes the memory for sorting keys; once it is used up, loading continues more slowly
+     */
     StoreLoader(long sortBytes) {
         this.index = new IndexBuilder(sortBytes);
     }
@@ -22,7 +26,7 @@ final class StoreLoader {
         records++;
         recordBytes += recordKey.length + record.length;
         var metadata = KeyValueDecoder.metadata(record);
-        // --bump-revision leaves a row without value, which is a revision but has no key.
+        // --bump-revision leaves a placeholder record, which has a revision but no key.
         if (metadata.key().length == 0) return;
         int bytes = RevisionKeys.isTombstone(recordKey) ? 0 : record.length;
         index.add(new IndexBuilder.Change(
@@ -39,7 +43,7 @@ final class StoreLoader {
         leases.drain((key, lease) -> listener.onAttached(ByteString.copyFrom(key), lease));
     }
 
-    /** Once, after the last row. */
+    /** Builds the index. Call it once, after the last record. */
     KeyIndex index() {
         return index.build();
     }
@@ -56,7 +60,7 @@ final class StoreLoader {
         return recordBytes;
     }
 
-    /** The revision a row of bucket {@code meta} marks, -1 if there is none (spec FM-68). */
+    /** Decodes a compaction revision of bucket {@code meta}; returns -1 for null (spec FM-68). */
     static long decodeRevision(byte @Nullable [] record) {
         return record == null ? -1 : RevisionKeys.main(record);
     }

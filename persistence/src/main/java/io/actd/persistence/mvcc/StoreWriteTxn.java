@@ -11,15 +11,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write under way. Its changes go to the index and the buffer at once, at a main revision above the published one,
- * where no reader looks before {@link #commit}.
+ * The write in progress. Its changes go straight to the index and the write buffer, at a main revision above the
+ * published one, so readers ignore them until {@link #commit}.
  */
 final class StoreWriteTxn implements WriteTxn {
-    /** Heap that a buffered row or an event takes besides its key and value. */
+    /** The heap of a buffered record or an event, excluding its key and value. */
     private static final long CHANGE_OVERHEAD_BYTES = 150;
-    /** Above this, the events are dropped. Larger than any write within the default request size that stores only what it carries. */
+    /**
+     * Above this size, the events are dropped. It is larger than any write within the default request limit that stores
+     * only its own payload.
+     */
     private static final long MAX_EVENT_BYTES = 2 << 20;
-    /** Above this, the rows are moved from the write buffer to the engine. */
+    /** Above this size, the records are spilled from the write buffer to the backend. */
     private static final long MAX_BUFFERED_BYTES = 2 << 20;
 
     private final MvccStore store;
@@ -58,7 +61,7 @@ final class StoreWriteTxn implements WriteTxn {
         return nextSub > 0;
     }
 
-    // Where this write reads: its own changes are the only ones at `main`.
+    // The revision that includes this write's changes, which are the only ones at `main`.
     private long ownRevision() {
         return hasChanges() ? main : beginRevision;
     }
@@ -151,6 +154,6 @@ final class StoreWriteTxn implements WriteTxn {
     }
 
     private void checkOpen() {
-        if (committed) throw new IllegalStateException("the write has ended");
+        if (committed) throw new IllegalStateException("the write is already committed");
     }
 }

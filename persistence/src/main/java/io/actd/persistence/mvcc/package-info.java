@@ -1,4 +1,4 @@
-/** The multi-version store: key index on heap, revisions in the backend. */
+/** The multi-version store: the key index on the heap, and the revisions in the backend. */
 @NullMarked
 package io.actd.persistence.mvcc;
 

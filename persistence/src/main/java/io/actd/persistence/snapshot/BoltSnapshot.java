@@ -17,12 +17,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot for {@code etcdutl} (spec FM-79 to FM-81): the store as of its last flush, in etcd's file format, followed by the
- * SHA-256 of the file. It is made part by part while it is read, and holds a page of rows. Blocking I/O; any thread, and a thread
- * may close it while another reads.
+ * A snapshot for {@code etcdutl} (spec FM-79 to FM-81): the store as of its last flush in etcd's file format, followed
+ * by the SHA-256 of the file. It is generated chunk by chunk as it is read, and holds one page of records in memory.
+ * Blocking I/O. Thread-safe: one thread may close it while another reads.
  */
 public final class BoltSnapshot implements AutoCloseable {
-    /** As etcd cuts it (spec MT-13). */
+    /** etcd's chunk size (spec MT-13). */
     static final int CHUNK_BYTES = 32 << 10;
 
     private static final byte[] FIRST = {};
@@ -30,9 +30,9 @@ public final class BoltSnapshot implements AutoCloseable {
     private static final int MAX_REVISION_KEY_BYTES = 18;
 
     /**
-     * A part of the file, or at last the checksum; never compared.
+     * A chunk of the file, or the final checksum. Never compared.
      *
-     * @param remainingBytes of the file behind this part
+     * @param remainingBytes the bytes of the file after this chunk
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Chunk(byte[] bytes, long remainingBytes) {}
@@ -49,7 +49,7 @@ public final class BoltSnapshot implements AutoCloseable {
     private boolean finished;
     private boolean closed;
 
-    /** Bytes that are written and not yet taken. */
+    /** Holds the bytes that were written but not yet returned. */
     private static final class ChunkBuffer extends OutputStream {
         private final Deque<byte[]> full = new ArrayDeque<>();
         private byte[] last = new byte[CHUNK_BYTES];
@@ -88,12 +88,12 @@ public final class BoltSnapshot implements AutoCloseable {
         this.writer = new BoltWriter(chunks, pages);
     }
 
-    /** Begins an image of the rows flushed by now. */
+    /** Starts a snapshot of the records that are flushed so far. */
     public static BoltSnapshot of(StateMachine state) {
         return of(state.flushedViewWithBounds());
     }
 
-    /** Begins an image of a store that is not in use; the store is read twice. */
+    /** Starts a snapshot of a store that is not in use. Reads the store twice. */
     public static BoltSnapshot of(Backend backend) {
         long records = 0;
         long bytes = 0;
@@ -116,7 +116,7 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    /** Pages for all buckets but that of the pairs: they are small enough to be read twice. */
+    /** Counts the pages of all buckets except {@code key}, which are small enough to be read twice. */
     private static long otherPages(Backend.View view) throws IOException {
         var dryRun = BoltWriter.dryRun();
         for (var bucket : BUCKETS) {
@@ -138,12 +138,12 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    /** Length of the file without the checksum. */
+    /** Returns the size of the file without the checksum. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
-    /** The next part; null behind the checksum, and once it is closed. */
+    /** Returns the next chunk, or null after the checksum or once the snapshot is closed. */
     public synchronized @Nullable Chunk next() {
         if (finished || closed) return null;
         try {
@@ -180,7 +180,7 @@ public final class BoltSnapshot implements AutoCloseable {
         }
     }
 
-    /** Closing twice is fine. */
+    /** Idempotent. */
     @Override
     public synchronized void close() {
         if (closed) return;

@@ -1,6 +1,9 @@
 package io.actd.persistence.snapshot;
 
-/** The received bytes are not a copy of a store, or not of this one: the copy must be sent again from the start. */
+/**
+ * Thrown if the received bytes are not a valid snapshot, or not the expected one. The transfer must restart from the
+ * beginning.
+ */
 public final class CorruptSnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

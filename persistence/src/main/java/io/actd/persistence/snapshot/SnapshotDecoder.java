@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a copy slice by slice; holds one slice and one row. It hands out only rows whose checksum was right. */
+/**
+ * Decodes a snapshot chunk by chunk, and holds one chunk and one record in memory. It emits only records whose checksum
+ * was verified.
+ */
 final class SnapshotDecoder {
-    /** Takes what is read, in order. */
+    /** Receives the decoded content, in order. */
     interface Sink {
         void onHeader(SnapshotHeader onHeader);
 
@@ -16,7 +19,7 @@ final class SnapshotDecoder {
 
     private final Sink sink;
     private final CRC32C crc = new CRC32C();
-    /** The bytes between position and limit were not handed out yet. */
+    /** The bytes between position and limit are not decoded yet. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
 
     private @Nullable SnapshotHeader header;
@@ -27,35 +30,39 @@ final class SnapshotDecoder {
         this.sink = sink;
     }
 
-    /** True once the trailer was read and right. */
+    /** Returns true once a valid trailer was read. */
     boolean isFinished() {
         return finished;
     }
 
-    /** @throws CorruptSnapshotException if this is not the next slice, or not as it was sent */
+    /**
+     * Decodes the next chunk.
+     *
+     * @throws CorruptSnapshotException if it is out of order or corrupt
+     */
     void add(ByteBuffer chunk) {
         int length = chunk.remaining() - SnapshotEncoder.CHECKSUM_BYTES;
-        if (length <= 0) throw new CorruptSnapshotException("slice of " + chunk.remaining() + " bytes");
+        if (length <= 0) throw new CorruptSnapshotException("chunk of " + chunk.remaining() + " bytes");
         var content = chunk.slice(chunk.position(), length);
         crc.update(content.duplicate());
         int stated = chunk.getInt(chunk.position() + length);
         if (stated != (int) crc.getValue())
-            throw new CorruptSnapshotException("wrong checksum behind row " + recordCount);
+            throw new CorruptSnapshotException("checksum mismatch after record " + recordCount);
         append(content);
         while (decodeNext()) {}
-        if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes behind the trailer");
+        if (finished && pending.hasRemaining()) throw new CorruptSnapshotException("bytes after the trailer");
     }
 
     private void append(ByteBuffer content) {
         int held = pending.remaining();
         int needed = held + content.remaining();
         if (pending.capacity() < needed) {
-            // Twice what is needed if a row spans slices, so that growing costs no more than the row itself.
+            // Doubles the capacity if a record spans chunks, so that the total copying is linear in its size.
             pending = ByteBuffer.allocate(held > 0 ? 2 * needed : needed).put(pending);
         } else if (pending.position() > 0) {
             pending.compact();
         } else {
-            pending.position(held).limit(needed); // a row that spans slices is not moved with each
+            pending.position(held).limit(needed); // a record that spans chunks is not moved again for each one
         }
         pending.put(content).flip();
     }
@@ -74,7 +81,7 @@ final class SnapshotDecoder {
         if (pending.remaining() < SnapshotEncoder.TRAILER_BYTES) return false;
         pending.get();
         long sent = pending.getLong();
-        if (sent != recordCount) throw new CorruptSnapshotException(recordCount + " rows arrived of " + sent);
+        if (sent != recordCount) throw new CorruptSnapshotException(recordCount + " records received of " + sent);
         finished = true;
         return true;
     }
@@ -85,10 +92,10 @@ final class SnapshotDecoder {
         int keyBytes = pending.getInt(at + 1);
         int valueBytes = pending.getInt(at + 1 + Integer.BYTES);
         if (keyBytes < 0 || valueBytes < 0)
-            throw new CorruptSnapshotException("row of negative size behind row " + recordCount);
+            throw new CorruptSnapshotException("negative record size after record " + recordCount);
         if (pending.remaining() < (long) SnapshotEncoder.RECORD_HEADER_BYTES + keyBytes + valueBytes) return false;
         var bucket = Bucket.ofNumber(pending.get());
-        if (bucket == null) throw new CorruptSnapshotException("unknown bucket behind row " + recordCount);
+        if (bucket == null) throw new CorruptSnapshotException("unknown bucket after record " + recordCount);
         pending.position(at + SnapshotEncoder.RECORD_HEADER_BYTES);
         var key = new byte[keyBytes];
         var value = new byte[valueBytes];

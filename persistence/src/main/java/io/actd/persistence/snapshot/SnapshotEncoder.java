@@ -13,11 +13,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the store as of its last flush, read slice by slice while the store goes on. Holds one slice and one row; the engine
- * keeps the rows of that flush until the copy is closed. Blocking I/O, one thread at a time.
+ * Encodes a snapshot of the store's last flush chunk by chunk, while the store stays in use. It holds one chunk and one
+ * record in memory, and the backend retains the records of that flush until the encoder is closed. Blocking I/O; not
+ * thread-safe.
  */
 public final class SnapshotEncoder implements AutoCloseable {
-    /** Size of a slice unless asked otherwise. */
+    /** The default chunk size. */
     public static final int CHUNK_BYTES = 256 << 10;
 
     static final int CHECKSUM_BYTES = Integer.BYTES;
@@ -25,7 +26,7 @@ public final class SnapshotEncoder implements AutoCloseable {
     static final byte TRAILER = 0;
     static final int TRAILER_BYTES = 1 + Long.BYTES;
 
-    /** A piece of the copy with its checksum; never compared. */
+    /** A chunk of the snapshot, including its checksum. Never compared. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Chunk(byte[] bytes, boolean last) {}
 
@@ -35,7 +36,7 @@ public final class SnapshotEncoder implements AutoCloseable {
     private final SnapshotMetadata metadata;
     private final int chunkBytes;
     private final CRC32C crc = new CRC32C();
-    /** Encoded rows that are not yet in a slice; a part of the first may already be in one. */
+    /** Encoded bytes that are not in a chunk yet. The first fragment may be partly consumed. */
     private final Deque<byte[]> fragments = new ArrayDeque<>();
 
     private int firstFragmentOffset;
@@ -51,17 +52,20 @@ public final class SnapshotEncoder implements AutoCloseable {
         fragments.add(new SnapshotHeader(clusterId, metadata).encode());
     }
 
-    /** Begins a copy of the rows flushed by now. They cover at least all entries that the log was allowed to forget. */
+    /**
+     * Starts a snapshot of the records that are flushed so far. They cover at least all entries that the WAL may have
+     * discarded.
+     */
     public static SnapshotEncoder of(StateMachine state, long clusterId) {
         return of(state, clusterId, CHUNK_BYTES);
     }
 
-    /** As {@link #of(StateMachine, long)}, in slices of at most so many bytes. */
+    /** Like {@link #of(StateMachine, long)}, with the given maximum chunk size. */
     public static SnapshotEncoder of(StateMachine state, long clusterId, int chunkBytes) {
         return of(state.flushedView(), clusterId, chunkBytes);
     }
 
-    /** @param view closed with the copy */
+    /** Takes ownership of the view. */
     static SnapshotEncoder of(Backend.View view, long clusterId, int chunkBytes) {
         boolean started = false;
         try {
@@ -73,12 +77,12 @@ public final class SnapshotEncoder implements AutoCloseable {
         }
     }
 
-    /** The last applied entry and the membership in the copy; index 0 if nothing was ever flushed. */
+    /** Returns the snapshot's last applied entry and membership. The index is 0 if nothing was ever flushed. */
     public SnapshotMetadata metadata() {
         return metadata;
     }
 
-    /** The next slice. Not to be called after the last one. */
+    /** Returns the next chunk. Must not be called after the last one. */
     public Chunk next() {
         var chunk = new byte[chunkBytes];
         int end = chunkBytes - CHECKSUM_BYTES;
@@ -94,7 +98,7 @@ public final class SnapshotEncoder implements AutoCloseable {
                 firstFragmentOffset = 0;
             }
         }
-        if (at == 0) throw new IllegalStateException("the copy has ended");
+        if (at == 0) throw new IllegalStateException("the snapshot has no more chunks");
         crc.update(chunk, 0, at);
         ByteBuffer.wrap(chunk).putInt(at, (int) crc.getValue());
         boolean last = !hasFragment();
@@ -135,7 +139,7 @@ public final class SnapshotEncoder implements AutoCloseable {
                 .array());
     }
 
-    /** Closing twice is fine. */
+    /** Idempotent. */
     @Override
     public void close() {
         if (records != null) records.close();

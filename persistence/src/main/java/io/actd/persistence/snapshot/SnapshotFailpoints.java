@@ -2,7 +2,7 @@ package io.actd.persistence.snapshot;
 
 import java.util.List;
 
-/** The places in this package at which a test may let the process die; explained in {@code docs/design/failpoints.md}. */
+/** The failpoints of this package; see {@code docs/design/failpoints.md}. */
 public final class SnapshotFailpoints {
     public static final String AFTER_BATCH = "copy-after-batch";
     public static final String BEFORE_COMPLETE = "copy-before-complete";

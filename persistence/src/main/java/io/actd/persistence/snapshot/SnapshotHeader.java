@@ -10,10 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a copy, before its rows.
+ * The header that precedes the records of a snapshot.
  *
- * @param clusterId cluster that the store belongs to
- * @param metadata last applied entry and membership of the store
+ * @param metadata the store's last applied entry and membership
  */
 record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
     static final byte VERSION = 1;
@@ -32,16 +31,16 @@ record SnapshotHeader(long clusterId, SnapshotMetadata metadata) {
         return to.array();
     }
 
-    /** Reads a header and leaves the position behind it; null if there are too few bytes yet. */
+    /** Decodes a header and advances the position past it. Returns null if more bytes are needed. */
     static @Nullable SnapshotHeader decode(ByteBuffer from) {
         var in = from.duplicate();
         if (in.remaining() < FIXED_BYTES) return null;
         var magic = new byte[MAGIC.length];
         in.get(magic);
-        if (!Arrays.equals(magic, MAGIC)) throw new CorruptSnapshotException("this is no copy of a store");
+        if (!Arrays.equals(magic, MAGIC)) throw new CorruptSnapshotException("not a snapshot: wrong magic bytes");
         byte version = in.get();
         if (version != VERSION)
-            throw new CorruptSnapshotException("copies of version " + version + " are not known here");
+            throw new CorruptSnapshotException("unsupported snapshot version " + version);
         long clusterId = in.getLong();
         long index = in.getLong();
         long term = in.getLong();

@@ -9,12 +9,12 @@ import io.actd.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
 
 /**
- * Makes a store from a copy that arrives slice by slice. The row with the applied index is written last and alone, and synced
- * with all rows before it: a store without that row is incomplete and never used. Syncing each batch would write everything
- * twice, and slow down the logs of other members on the same disk. Blocking I/O, one thread at a time.
+ * Builds a store from a snapshot that arrives in chunks. The consistent index is written last, in a separate write that
+ * also syncs all earlier ones. A store without it is incomplete and is never used. Syncing each batch would write
+ * everything twice and slow down the WALs of other members on the same disk. Blocking I/O; not thread-safe.
  */
 public final class SnapshotRestorer implements AutoCloseable {
-    /** Small, because other threads that need this processor wait for the end of a batch. */
+    /** Kept small, because other threads that need this CPU wait until a batch is written. */
     private static final int BATCH_BYTES = 64 << 10;
 
     private final Backend backend;
@@ -27,7 +27,7 @@ public final class SnapshotRestorer implements AutoCloseable {
     private boolean complete;
     private boolean backendTaken;
 
-    /** @param backend empty */
+    /** Takes ownership of an empty backend. */
     SnapshotRestorer(Backend backend, Failpoints failpoints, long clusterId, SnapshotMetadata metadata) {
         this.backend = backend;
         this.failpoints = failpoints;
@@ -38,7 +38,7 @@ public final class SnapshotRestorer implements AutoCloseable {
         @Override
         public void onHeader(SnapshotHeader header) {
             if (!header.equals(expected))
-                throw new CorruptSnapshotException("copy of " + header + " instead of " + expected);
+                throw new CorruptSnapshotException("snapshot of " + header + " instead of " + expected);
         }
 
         @Override
@@ -53,7 +53,7 @@ public final class SnapshotRestorer implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // for others' sake, nothing here relies on it
+    @SuppressWarnings("ThreadPriorityCheck") // only a courtesy to other threads; correctness does not depend on it
     private void writeBatch() {
         if (batch.isEmpty()) return;
         backend.write(batch, false);
@@ -64,35 +64,35 @@ public final class SnapshotRestorer implements AutoCloseable {
     }
 
     /**
-     * Takes the next slice. After the last one the store is complete and durable.
+     * Adds the next chunk. After the last one, the store is complete and durable.
      *
-     * @throws CorruptSnapshotException if it is not the next one as it was sent; the builder is of no more use then
+     * @throws CorruptSnapshotException if the chunk is out of order or corrupt, which makes this restorer unusable
      */
     public void add(ByteBuffer chunk, boolean last) {
-        if (complete) throw new CorruptSnapshotException("slice behind the last");
+        if (complete) throw new CorruptSnapshotException("chunk after the last one");
         decoder.add(chunk);
         if (decoder.isFinished() != last)
-            throw new CorruptSnapshotException(last ? "the copy ends early" : "the copy does not end");
+            throw new CorruptSnapshotException(last ? "the snapshot is truncated" : "the trailer is not in the last chunk");
         if (last) complete();
     }
 
     private void complete() {
         writeBatch();
-        if (completion.isEmpty()) throw new CorruptSnapshotException("the copy does not say how far it is applied");
+        if (completion.isEmpty()) throw new CorruptSnapshotException("the snapshot has no consistent index");
         failpoints.hit(SnapshotFailpoints.BEFORE_COMPLETE);
         backend.write(completion, true);
         complete = true;
         failpoints.hit(SnapshotFailpoints.AFTER_COMPLETE);
     }
 
-    /** The engine of the complete store, open; from now on the caller's to close. */
+    /** Returns the open backend of the complete store. The caller must close it. */
     public Backend takeBackend() {
-        if (!complete) throw new IllegalStateException("the copy has not ended");
+        if (!complete) throw new IllegalStateException("the snapshot is incomplete");
         backendTaken = true;
         return backend;
     }
 
-    /** Closes the engine unless it was handed over. */
+    /** Closes the backend, unless {@link #takeBackend} was called. */
     @Override
     public void close() {
         if (!backendTaken) backend.close();

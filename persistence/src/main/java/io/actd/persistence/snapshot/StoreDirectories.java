@@ -16,39 +16,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories of a member's stores: {@code db}, in which it began, and {@code db-<index>} for each store received from a
- * leader. The newest store that fits the log is the member's store: a received store counts from the moment the log has its mark.
- * Safe for use by several threads, each store by one.
+ * Manages a member's store directories: {@code db} for its initial store, and {@code db-<index>} for each snapshot
+ * received from a leader. The active store is the newest one that matches the WAL, so a received store becomes active
+ * when the WAL has its snapshot record. Thread-safe, as long as each store is handled by one thread.
  */
 public final class StoreDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
     private static final String INITIAL_NAME = "db";
-    // Sorted as text, the names are in the order of their index, with FIRST before them.
+    // The names sort in the order of their index, with INITIAL_NAME first.
     private static final Pattern NAME = Pattern.compile("db(-[0-9a-f]{16})?");
 
-    /** A store's name and its engine, opened. */
+    /** An open backend with the name of its directory. */
     public record OpenStore(String name, Backend backend) {}
 
     private final BackendFactory backendFactory;
     private final Environment environment;
     private final Path parent;
 
-    /** @param parent where the directories are; exists */
+    /** Manages the stores in {@code parent}, which must exist. */
     public StoreDirectories(BackendFactory backendFactory, Environment environment, Path parent) {
         this.backendFactory = backendFactory;
         this.environment = environment;
         this.parent = parent;
     }
 
-    /** The name of a store received up to this index. */
+    /** Returns the directory name for a snapshot at this index. */
     public static String nameOf(long index) {
         return "db-%016x".formatted(index);
     }
 
     /**
-     * Opens the store that goes with the log and removes all others: those it replaced, and those that were never installed, in
-     * whatever state a crash left them. If no store goes with the log, nothing is removed and the first is opened; the caller
-     * then finds out what is wrong.
+     * Opens the store that matches the WAL and deletes all others: those that it replaced, and those that were never
+     * installed, in whatever state a crash left them. If no store matches, nothing is deleted and the oldest one is
+     * opened, so that the caller can diagnose the mismatch.
      */
     public OpenStore openFor(WalRecovery wal) {
         var names = names();
@@ -61,10 +61,10 @@ public final class StoreDirectories {
                     names.stream().filter(other -> !other.equals(name)).forEach(this::delete);
                     return store;
                 }
-                LOG.info("store {} does not go with the log", parent.resolve(name));
+                LOG.info("store {} does not match the WAL", parent.resolve(name));
                 store.backend().close();
             } catch (UncheckedIOException e) {
-                LOG.warn("store {} can not be read", parent.resolve(name), e);
+                LOG.warn("failed to read store {}", parent.resolve(name), e);
                 if (unreadable == null) unreadable = e;
                 if (store != null) store.backend().close();
             }
@@ -73,7 +73,7 @@ public final class StoreDirectories {
         return open(names.getFirst());
     }
 
-    /** Whether the log can go on from the last entry applied to the store. */
+    /** Returns whether the WAL can continue from the last entry applied to the store. */
     private static boolean matchesWal(OpenStore store, WalRecovery wal) {
         var applied = ConsistentIndexReader.entry(store.backend());
         boolean complete = applied.index() > 0 || store.name().equals(INITIAL_NAME);
@@ -95,7 +95,7 @@ public final class StoreDirectories {
         }
     }
 
-    /** Opens a store that was received; blocking I/O. */
+    /** Opens or creates the store with this name. Blocking I/O. */
     public OpenStore open(String name) {
         var directory = parent.resolve(name);
         try {
@@ -106,14 +106,16 @@ public final class StoreDirectories {
         return new OpenStore(name, backendFactory.open(directory, environment));
     }
 
-    /** Begins a store for a copy from a leader. No store of the same index may be in use. Blocking I/O. */
+    /**
+     * Creates an empty store for a snapshot from the leader. No store with the same index may be in use. Blocking I/O.
+     */
     public SnapshotRestorer newRestorer(long clusterId, SnapshotMetadata metadata) {
         var name = nameOf(metadata.index());
         delete(name);
         return new SnapshotRestorer(open(name).backend(), environment.failpoints(), clusterId, metadata);
     }
 
-    /** Removes a store that is closed; missing is fine. Blocking I/O. */
+    /** Deletes a closed store, if it exists. Blocking I/O. */
     public void delete(String name) {
         var directory = parent.resolve(name);
         try {

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Alarms and what they forbid (spec MT-1 to MT-8). The row of an alarm is its encoded form (spec FM-70). Changed by the
- * writer thread, readable from any.
+ * The active alarms and the commands that they block (spec MT-1 to MT-8). The key of an alarm's record is the encoded
+ * alarm (spec FM-70). Modified by the writer thread, readable from any thread.
  */
 final class AlarmTable implements AlarmView {
     private static final byte[] NO_VALUE = {};
@@ -58,8 +58,8 @@ final class AlarmTable implements AlarmView {
     }
 
     /**
-     * The refusal of a command that an active alarm forbids, else null. It depends on applied state only, so it is the same on
-     * all members.
+     * Returns the error for a command that an active alarm blocks, or null. It depends only on applied state, so all
+     * members agree.
      */
     @Nullable
     EtcdError check(InternalRaftRequest request) {
@@ -68,7 +68,7 @@ final class AlarmTable implements AlarmView {
         return isBlockedByNoSpace(request) ? EtcdError.NO_SPACE : null;
     }
 
-    /** Spec MT-7. The refusal for a corrupt cluster comes first. */
+    /** Spec MT-7. The CORRUPT alarm takes precedence. */
     boolean isBlockedByNoSpace(InternalRaftRequest request) {
         return any(AlarmType.NOSPACE) && !any(AlarmType.CORRUPT) && SpaceCost.of(request) > 0;
     }

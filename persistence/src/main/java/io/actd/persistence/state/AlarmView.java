@@ -4,10 +4,11 @@ import io.actd.protocol.api.AlarmMember;
 import io.actd.protocol.api.AlarmType;
 import java.util.List;
 
-/** Alarms as applied (spec MT-1). Readable from any thread. */
+/** The applied alarms (spec MT-1). Readable from any thread. */
 public interface AlarmView {
-    /** All of a type; {@link AlarmType#NONE} gives all. */
+    /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */
     List<AlarmMember> active(AlarmType type);
 
+    /** Returns whether {@link #active} would return any alarm. */
     boolean any(AlarmType type);
 }

@@ -10,7 +10,7 @@ import io.actd.persistence.mvcc.MvccStore;
 import io.actd.persistence.state.StateMachine.Options;
 import io.actd.raft.SnapshotMetadata;
 
-/** The state that belongs to one store, as loaded from it. {@link StateMachine} explains its use. */
+/** The tables and executors of one store. {@link StateMachine} replaces it as a whole when a snapshot is installed. */
 final class AppliedState {
     private static final byte[] CORRUPT = RecordCodec.utf8("actd_corrupt");
 
@@ -25,14 +25,14 @@ final class AppliedState {
     final AuthTable auth;
     /** [persistent] see {@link StateMachine#isCorrupt} */
     volatile boolean corrupt;
-    /** Belongs to this store only: after another store is installed, clients log in again. */
+    /** Tokens belong to one store: after a snapshot is installed, clients must authenticate again. */
     final SimpleTokens tokens;
 
-    /** Loads; blocking I/O. */
+    /** Loads the state from a backend. Blocking I/O. */
     AppliedState(BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         this.backend = backend;
         this.leases = LeaseTable.load(backend);
-        this.store = MvccStore.load(backend, environment, leases::attach); // leases first: pairs hang on them
+        this.store = MvccStore.load(backend, environment, leases::attach); // after the leases, to which it attaches keys
         this.alarms = AlarmTable.load(backend);
         this.cluster = ClusterTable.load(backend, options.version());
         this.consistentIndex = ConsistentIndex.load(backend);
@@ -53,7 +53,7 @@ final class AppliedState {
                 options.minLeaseTtlSeconds());
     }
 
-    /** Makes this the state whose size the memory budgets report. */
+    /** Makes the memory budgets measure this state. */
     void registerGauges(MemoryBudgets memory) {
         memory.of(Budget.STATE).measureWith(() -> store.indexBytes() + leases.heapBytes());
         memory.of(Budget.AUTH).measureWith(() -> auth.current().heapBytes() + alarms.heapBytes());

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The effects of applying one entry.
  *
- * @param requestId id of the request, 0 if no request waits for the entry
- * @param outcome the answer for the caller that proposed it here, null if {@code requestId} is 0
- * @param deferred the complete response if it has key-values, which {@code outcome} never contains; else null
- * @param events changes of the key space, null if its revision did not move
- * @param leaseChanges for the lessor's clock, in order
- * @param membership the membership from now on, null if unchanged
- * @param compacted a compaction was accepted: its physical part is to be run
- * @param op name of the operation as in spec operations.md §8.1, e.g. {@code Put}; empty if it is not counted
+ * @param requestId 0 if no request waits for the entry
+ * @param outcome the result for the local caller that proposed the entry, null if {@code requestId} is 0
+ * @param deferred the complete response if it has key-values, which {@code outcome} never contains; otherwise null
+ * @param events the changes to the key space, null if the revision did not advance
+ * @param leaseChanges for the lessor's timers, in order
+ * @param membership the new membership, null if it is unchanged
+ * @param compacted whether a compaction was accepted, whose physical part must now be run
+ * @param op the operation's name as in spec operations.md §8.1, such as {@code Put}; empty if it is not counted
  */
 public record ApplyResult(
         long requestId,

@@ -13,12 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the rights of a caller allow what it asks for (spec A-25, A-26). Null means yes.
+ * Authorizes the requests of one caller (spec A-25, A-26). Each check returns the error, or null if the request is
+ * allowed.
  *
- * @param leases gives the keys of a lease, which decide about its use
+ * @param leases provides the keys of a lease, which determine who may use it
  */
 public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
-    /** Checks the rights for a command when it is applied, where all members agree about them. */
+    /** Authorizes a command when it is applied, so that all members see the same permissions. */
     @Nullable
     EtcdError check(InternalRaftRequest command) {
         if (!state.enabled()) return null;
@@ -52,12 +53,12 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
         return state.checkAdmin(caller);
     }
 
-    /** A user may ask about itself; only root may ask about other users. */
+    /** A user may query itself; only root may query other users. */
     public @Nullable EtcdError checkUserAccess(String name) {
         return caller.user().equals(name) ? null : requireRoot();
     }
 
-    /** A user may ask about its own roles; only root may ask about others. */
+    /** A user may query its own roles; only root may query others. */
     public @Nullable EtcdError checkRoleAccess(String name) {
         var requireAuthenticated = state.user(caller.user());
         return requireAuthenticated != null
@@ -72,13 +73,13 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
     }
 
     /**
-     * For a read that does not go through the log: the caller must be authenticated as of the present auth revision (spec A-24).
+     * For a read that bypasses the log: the caller must also be authenticated at the current auth revision (spec A-24).
      */
     public @Nullable EtcdError checkRead(RangeRequest range) {
         return requireCurrentRevision(check(range));
     }
 
-    /** As above. */
+    /** Like {@link #checkRead(RangeRequest)}, for a read-only txn. */
     public @Nullable EtcdError checkRead(TxnRequest txn) {
         return requireCurrentRevision(check(txn));
     }
@@ -88,6 +89,10 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
         return error == null && ahead ? EtcdError.AUTH_OLD_REVISION : error;
     }
 
+    /**
+     * Checks read permission for the range. Unlike {@link #checkRead(RangeRequest)}, it accepts an auth revision newer
+     * than this member's.
+     */
     public @Nullable EtcdError check(RangeRequest range) {
         return state.checkRead(caller, range.getKey(), range.getRangeEnd());
     }
@@ -106,7 +111,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
                 : error;
     }
 
-    /** All compares, and the operations of both branches. */
+    /** Checks all compares, and the operations of both branches. */
     private @Nullable EtcdError check(TxnRequest txn) {
         for (Compare compare : txn.getCompareList()) {
             var error = state.checkRead(caller, compare.getKey(), compare.getRangeEnd());
@@ -132,8 +137,8 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
     }
 
     /**
-     * For requests that renew, revoke or use a lease: the caller must have the right to write all its keys. Root always may, even
-     * with an old token.
+     * For requests that renew, revoke or use a lease: the caller needs write permission for all its keys. Root is
+     * always allowed, even with an old token.
      */
     public @Nullable EtcdError checkLeaseWrite(long leaseId) {
         if (requireRoot() == null) return null;
@@ -144,7 +149,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
         return requireAuthenticated();
     }
 
-    /** For requests that list the keys of a lease: the caller must have the right to read all of them. */
+    /** For requests that list the keys of a lease: the caller needs read permission for all of them. */
     public @Nullable EtcdError checkLeaseRead(long leaseId) {
         if (requireRoot() == null) return null;
         for (ByteString key : leases.keysOf(leaseId)) {
@@ -154,6 +159,7 @@ public record AuthChecks(AuthState state, AuthInfo caller, LeaseView leases) {
         return requireAuthenticated();
     }
 
+    /** For requests that list all leases: the caller needs read permission for the keys of each. */
     public @Nullable EtcdError checkAllLeasesRead() {
         if (requireRoot() == null) return null;
         for (var lease : leases.all()) {

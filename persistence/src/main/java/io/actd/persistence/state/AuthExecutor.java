@@ -37,7 +37,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** Executes commands about users, roles and logins (spec auth.md). Writer thread. */
+/** Executes the commands for users, roles and authentication (spec auth.md). Writer thread only. */
 final class AuthExecutor {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
@@ -61,7 +61,7 @@ final class AuthExecutor {
         this.headers = headers;
     }
 
-    /** Null if the command is about something else. */
+    /** Returns null if this is not an auth command. */
     @Nullable
     CommandResult execute(InternalRaftRequest command) {
         if (command.hasAuthenticate()) return login(command.getAuthenticate(), command.getHeader());
@@ -79,7 +79,9 @@ final class AuthExecutor {
         return null;
     }
 
-    /** The password was checked before the command was proposed, at the auth revision in the header (0 in logs of etcd). */
+    /**
+     * The password was verified before the command was proposed, at the auth revision in the header (0 in etcd's logs).
+     */
     private CommandResult login(InternalAuthenticateRequest request, RequestHeader header) {
         var auth = table.current();
         if (!auth.enabled()) return CommandResult.failure(EtcdError.AUTH_NOT_ENABLED);
@@ -247,7 +249,7 @@ final class AuthExecutor {
                 && (end.isEmpty() || end.equals(OPEN_END) || BYTES.compare(permission.getKey(), end) < 0);
     }
 
-    /** Whether the user or role is root, which must stay while auth is on, to manage users. */
+    /** Returns whether this is the root user or role while auth is enabled, when it is needed to manage users. */
     private boolean isProtectedRoot(String name) {
         return table.current().enabled() && name.equals(AuthState.ROOT);
     }
@@ -258,7 +260,7 @@ final class AuthExecutor {
         return user.toBuilder().clearRoles().addAllRoles(rest).build();
     }
 
-    /** The bcrypt hash of the password; null if the text is not Base64. */
+    /** Decodes a bcrypt hash; returns null if the text is not Base64. */
     private static @Nullable ByteString decodePassword(String hashed) {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(hashed));

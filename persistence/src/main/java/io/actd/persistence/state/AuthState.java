@@ -15,16 +15,16 @@ import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.math.Ordering;
 
-/** Users, their roles and the rights of these roles, at one moment (spec auth.md). Immutable; a change makes a new one. */
+/** An immutable snapshot of the users, roles and permissions (spec auth.md). */
 public final class AuthState {
-    /** The user that must exist, and the role that may do everything. */
+    /** The name of the user that must exist, and of the role that has all permissions. */
     public static final String ROOT = "root";
 
     static final AuthState EMPTY = new AuthState(false, 1, emptyMap(), emptyMap(), 0);
 
     /**
-     * A role with the ranges that it may read and write (spec A-16). They are not merged for each user: that would take memory for
-     * every pair of a user and a permission.
+     * A role with the ranges that it may read and write (spec A-16). Ranges are not merged per user, which would need
+     * memory for every combination of user and permission.
      */
     private static final class RolePermissions {
         final Role role;
@@ -96,30 +96,33 @@ public final class AuthState {
         return role == null ? 0 : HeapCost.ofAuth(role, 1 + role.getKeyPermissionCount());
     }
 
+    /** Returns whether authentication is enabled. While it is not, every check passes. */
     public boolean enabled() {
         return enabled;
     }
 
-    /** Raised by each change of users, roles and permissions (spec A-4). */
+    /** Returns the auth revision, which each change of users, roles or permissions increments (spec A-4). */
     public long revision() {
         return revision;
     }
 
+    /** Returns the user with this name, or null if there is none. */
     public @Nullable User user(String name) {
         return find(users, name);
     }
 
+    /** Returns the role with this name, or null if there is none. */
     public @Nullable Role role(String name) {
         var permissions = find(roles, name);
         return permissions == null ? null : permissions.role;
     }
 
-    /** In ascending order. */
+    /** Returns the user names in ascending order. */
     public Collection<String> userNames() {
         return CollectionConverters.asJavaCollection(users.keys());
     }
 
-    /** In ascending order. */
+    /** Returns the role names in ascending order. */
     public Collection<String> roleNames() {
         return CollectionConverters.asJavaCollection(roles.keys());
     }
@@ -128,7 +131,7 @@ public final class AuthState {
         return CollectionConverters.asJavaCollection(users.values()).stream();
     }
 
-    /** Null if the caller may do what only root may (spec ). */
+    /** Returns null if the caller may perform root-only operations, otherwise the error (spec ). */
     public @Nullable EtcdError checkAdmin(AuthInfo caller) {
         if (!enabled) return null;
         if (caller.user().isEmpty()) return EtcdError.USER_EMPTY;
@@ -137,12 +140,12 @@ public final class AuthState {
         return isRoot(user) ? null : EtcdError.PERMISSION_DENIED;
     }
 
-    /** Null if the caller may read all keys of the range. */
+    /** Returns null if the caller may read all keys of the range, otherwise the error. */
     public @Nullable EtcdError checkRead(AuthInfo caller, ByteString key, ByteString rangeEnd) {
         return checkRange(caller, RolePermissions::read, key, rangeEnd);
     }
 
-    /** Null if the caller may write all keys of the range. */
+    /** Returns null if the caller may write all keys of the range, otherwise the error. */
     public @Nullable EtcdError checkWrite(AuthInfo caller, ByteString key, ByteString rangeEnd) {
         return checkRange(caller, RolePermissions::write, key, rangeEnd);
     }
@@ -167,18 +170,18 @@ public final class AuthState {
         return user.getRolesList().contains(ROOT);
     }
 
-    /** The same users and roles. The methods below keep these two values. */
+    /** Returns a copy with the same users and roles. The {@code with} methods preserve these two values. */
     AuthState at(boolean newEnabled, long newRevision) {
         return new AuthState(newEnabled, newRevision, users, roles, heapBytes);
     }
 
-    /** @param user null to remove it */
+    /** Returns a copy with this user, or without it if {@code user} is null. */
     AuthState withUser(String name, @Nullable User user) {
         var changed = user == null ? users.removed(name) : users.updated(name, user);
         return new AuthState(enabled, revision, changed, roles, heapBytes - heapBytes(user(name)) + heapBytes(user));
     }
 
-    /** @param role null to remove it */
+    /** Returns a copy with this role, or without it if {@code role} is null. */
     AuthState withRole(String name, @Nullable Role role) {
         var changed = role == null ? roles.removed(name) : roles.updated(name, new RolePermissions(role));
         return new AuthState(enabled, revision, users, changed, heapBytes - heapBytes(role(name)) + heapBytes(role));

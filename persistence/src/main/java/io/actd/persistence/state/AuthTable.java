@@ -6,7 +6,10 @@ import io.actd.protocol.auth.Role;
 import io.actd.protocol.auth.User;
 import java.util.List;
 
-/** Users and roles as stored (spec FM-71). Changed by the writer thread; {@link #current} may be read from any. */
+/**
+ * Stores the users and roles (spec FM-71). Modified by the writer thread; {@link #current} may be called from any
+ * thread.
+ */
 final class AuthTable {
     private static final byte[] ENABLED = RecordCodec.utf8("authEnabled");
     private static final byte[] REVISION = RecordCodec.utf8("authRevision");
@@ -64,7 +67,11 @@ final class AuthTable {
         publishNextRevision(state.withRole(role.getName().toStringUtf8(), role));
     }
 
-    /** @param changed those who had it, without it */
+    /**
+     * Removes a role.
+     *
+     * @param changed the users that had the role, already without it
+     */
     void removeRole(String name, List<User> changed) {
         backend.delete(Bucket.AUTH_ROLES, RecordCodec.utf8(name));
         var next = state.withRole(name, null);

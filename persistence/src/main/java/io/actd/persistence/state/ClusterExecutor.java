@@ -17,20 +17,24 @@ import io.actd.raft.invariant.Invariant;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Executes conf changes and the commands about members and versions (spec cluster.md). */
+/** Executes conf changes and the commands for members and versions (spec cluster.md). */
 final class ClusterExecutor {
     private final ClusterTable cluster;
     private final ResponseHeaders headers;
     private final int localMaxLearners;
 
-    /** @param localMaxLearners the limit for conf changes that do not carry one */
+    /**
+     * Creates the executor.
+     *
+     * @param localMaxLearners the limit that applies until the cluster carries limits in the log
+     */
     ClusterExecutor(ClusterTable cluster, ResponseHeaders headers, int localMaxLearners) {
         this.cluster = cluster;
         this.headers = headers;
         this.localMaxLearners = localMaxLearners;
     }
 
-    /** A refused change leaves everything as it was, on all members alike. */
+    /** Applies a conf change. A rejected change has no effect, on any member. */
     CommandResult change(ConfChange change) {
         var unknownFields = change.getUnknownFields().asMap().keySet();
         if (!unknownFields.isEmpty()) throw unknown("a conf change with the fields " + unknownFields);
@@ -51,7 +55,7 @@ final class ClusterExecutor {
         };
     }
 
-    /** A member tells its name and client URLs (spec M-2). */
+    /** Stores the name and client URLs that a member publishes (spec M-2). */
     CommandResult publish(ClusterMemberAttrSetRequest request) {
         return publish(request.getMemberID(), request.getMemberAttributes());
     }
@@ -84,7 +88,9 @@ final class ClusterExecutor {
         return CommandResult.success(list());
     }
 
-    /** The failure that ends this server when it does not know a change: it must not apply only part of the log. */
+    /**
+     * Returns the fatal error for an entry that this server does not understand. It must not skip any part of the log.
+     */
     IllegalStateException unknown(String what) {
         return cluster.unknown(what);
     }
@@ -106,7 +112,7 @@ final class ClusterExecutor {
         return changedSince(before);
     }
 
-    /** Binds a member to its first disk; later disks must replace the member. */
+    /** Binds a member to its first disk. A later disk must replace the member instead. */
     private CommandResult bind(@Nullable Member existing, long disk) {
         if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
         if (!cluster.registrationOf(existing.getID()).isAwaitingDisk())
@@ -126,8 +132,8 @@ final class ClusterExecutor {
     }
 
     /**
-     * Replaces a lost member. Only one replacement may be under way, because each costs a vote until the new member has caught
-     * up.
+     * Replaces a lost member. Only one replacement may be in progress, because each costs a vote until the new member
+     * has caught up.
      */
     private CommandResult replace(@Nullable Member existing, MemberJson.Context context) {
         if (existing != null) return CommandResult.failure(EtcdError.MEMBER_EXISTS);
@@ -147,7 +153,7 @@ final class ClusterExecutor {
         return changedSince(before);
     }
 
-    /** Only the peer URLs (spec M-9). */
+    /** Updates only the peer URLs (spec M-9). */
     private CommandResult update(@Nullable Member existing, MemberJson.Context context) {
         if (existing == null) return CommandResult.failure(EtcdError.MEMBER_NOT_FOUND);
         if (hasPeerUrlConflict(context.member())) return CommandResult.failure(EtcdError.PEER_URL_EXISTS);

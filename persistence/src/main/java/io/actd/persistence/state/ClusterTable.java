@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows about the cluster: buckets members, members_removed and cluster, and the two rows of meta that follow from
- * them (spec FM-68, FM-72, FM-73). Changed by the writer thread, readable from any.
+ * Stores the cluster's state: the buckets members, members_removed and cluster, and the two records of bucket meta that
+ * are derived from them (spec FM-68, FM-72, FM-73). Modified by the writer thread, readable from any thread.
  */
 final class ClusterTable implements MembershipView {
     static final byte[] CLUSTER_VERSION = RecordCodec.utf8("clusterVersion");
@@ -33,7 +33,7 @@ final class ClusterTable implements MembershipView {
     /** Ascending by id, replaced as a whole. */
     private volatile List<Member> members = List.of();
 
-    /** The seats of members that have one; replaced as a whole. */
+    /** The non-default registrations by member id, replaced as a whole. */
     private volatile Map<Long, MemberRegistration> registrations = Map.of();
 
     private volatile Membership membership = Membership.EMPTY;
@@ -47,8 +47,9 @@ final class ClusterTable implements MembershipView {
     }
 
     /**
-     * @param serverVersion what this server speaks
-     * @throws IllegalStateException if the cluster speaks a later version
+     * Loads the table.
+     *
+     * @throws IllegalStateException if the cluster's version is later than {@code serverVersion}
      */
     static ClusterTable load(BufferedBackend backend, ServerVersion serverVersion) {
         var table = new ClusterTable(backend, serverVersion);
@@ -107,7 +108,7 @@ final class ClusterTable implements MembershipView {
         return registrations.getOrDefault(memberId, MemberRegistration.DEFAULT);
     }
 
-    /** How many learners there are, without those that replace a lost member and become voters. */
+    /** Counts the learners, except those that replace a lost voter. */
     long regularLearnerCount() {
         return members.stream()
                 .filter(member -> member.getIsLearner() && !isAutoPromote(member.getID()))
@@ -140,12 +141,12 @@ final class ClusterTable implements MembershipView {
         return membership;
     }
 
-    /** Adds a member, or replaces the one of that id. */
+    /** Adds a member, or replaces the one with the same id. */
     void put(Member member) {
         put(member, registrationOf(member.getID()));
     }
 
-    /** The same, in this seat. */
+    /** Like {@link #put(Member)}, with a new registration. */
     void put(Member member, MemberRegistration setRegistration) {
         put(member, setRegistration, member.getID());
     }
@@ -158,7 +159,7 @@ final class ClusterTable implements MembershipView {
         replaceAndStore(others);
     }
 
-    /** Removes a member for ever (spec H-7). */
+    /** Removes a member permanently (spec H-7). */
     void remove(long memberId) {
         markRemoved(memberId);
         replaceAndStore(without(memberId));
@@ -178,7 +179,9 @@ final class ClusterTable implements MembershipView {
     }
 
     /**
-     * @throws IllegalStateException if this server does not know that version and must not apply what follows in the log
+     * Sets the cluster version.
+     *
+     * @throws IllegalStateException if this server does not support it, and so must not apply the rest of the log
      */
     void setVersion(ServerVersion decided) {
         version = requireSupported(decided);
@@ -186,7 +189,7 @@ final class ClusterTable implements MembershipView {
         storeStorageVersion();
     }
 
-    /** The storage version is that of the cluster, from 3.6 on (spec FM-68). */
+    /** From 3.6 on, the storage version equals the cluster version (spec FM-68). */
     private void storeStorageVersion() {
         var reported = clusterVersion();
         if (reported != null && ServerVersion.parse(reported).compareTo(FIRST_WITH_STORAGE_VERSION) >= 0) {
@@ -216,7 +219,7 @@ final class ClusterTable implements MembershipView {
                 + (needed.release().isEmpty() ? "" : ", actd " + needed.release() + " or later");
     }
 
-    /** For an entry that this server can not apply. */
+    /** Returns the fatal error for an entry that this server cannot apply. */
     IllegalStateException unknown(String what) {
         var needed = version;
         return new IllegalStateException("the log holds " + what + ", which this server, " + serverVersion

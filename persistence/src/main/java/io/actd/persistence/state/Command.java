@@ -9,20 +9,21 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated command that keeps its decoded form, so that a small command proposed here is not parsed again. It drops that form when
- * it is applied: the log keeps the bytes for a while, and should not hold each value twice.
+ * A replicated command that caches its decoded form, so that a small local proposal is not parsed again. The cache is
+ * dropped when the command is applied, because the log retains the bytes for a while and should not hold each value
+ * twice.
  */
 public final class Command implements Payload {
     /**
-     * A txn may nest as deep as its op limit allows, each level being two messages, and one more message is wrapped
-     * around it here: what one member accepted from a client, all members must be able to read.
+     * A txn may nest as deep as its op limit allows, with two messages per level and one more around it. Every member
+     * must be able to parse what one member accepted from a client.
      */
     private static final int RECURSION_LIMIT = 1000;
 
-    /** About what the objects of a small command take. */
+    /** The approximate heap of a small command's objects. */
     private static final int OBJECTS_BYTES = 512;
 
-    /** Parsing such a command again costs less than the garbage collector needs to move a second copy of it. */
+    /** From this size on, parsing a command again is cheaper for the garbage collector than keeping a second copy. */
     private static final int LARGE_BYTES = 8 << 10;
 
     private final byte[] bytes;
@@ -35,7 +36,7 @@ public final class Command implements Payload {
         this.request = bytes.length < LARGE_BYTES ? request : null;
     }
 
-    /** The header of a command that a member proposes by itself, with all rights (spec A-27). */
+    /** Returns the header of a member's internal command, which has all permissions (spec A-27). */
     public static RequestHeader.Builder internalHeader(long requestId) {
         return RequestHeader.newBuilder()
                 .setID(requestId)
@@ -48,7 +49,7 @@ public final class Command implements Payload {
         return new Command(request.toByteArray(), request);
     }
 
-    /** The id of a command that came from another member, without reading all of it. */
+    /** Returns the request id of a payload without parsing all of it. */
     public static long requestIdOf(Payload payload) {
         if (payload instanceof Command command) return command.requestId;
         try {
@@ -69,7 +70,10 @@ public final class Command implements Payload {
         }
     }
 
-    /** The command of a log entry, which is about to be applied: parsed only if it is large or did not come from here. */
+    /**
+     * Returns the request of an entry that is about to be applied. Parses it only if it is large or was proposed
+     * elsewhere.
+     */
     static InternalRaftRequest requestOf(Payload payload) {
         if (payload instanceof Command command && command.request != null) {
             var request = command.request;
@@ -94,15 +98,17 @@ public final class Command implements Payload {
         return bytes;
     }
 
+    /** Returns the id in the header, or in the legacy field if there is no header. */
     public long requestId() {
         return requestId;
     }
 
-    /** Bytes of memory it takes until it is applied. */
+    /** Estimates the heap that the command uses until it is applied, in bytes. */
     public long heldBytes() {
         return 2L * bytes.length + OBJECTS_BYTES;
     }
 
+    /** Returns the decoded request, and parses it again if it is not cached. */
     public InternalRaftRequest request() {
         var present = request;
         return present == null ? parse(this) : present;

@@ -12,7 +12,7 @@ import io.actd.protocol.api.RangeResponse;
 import io.actd.protocol.api.RequestHeader;
 import java.util.TreeSet;
 
-/** Hands each command to the executor for its kind (spec FM-38). */
+/** Checks alarms and permissions, and dispatches each command to the executor for its kind (spec FM-38). */
 final class CommandExecutor {
     private final MvccStore store;
     private final AlarmTable alarms;
@@ -51,7 +51,11 @@ final class CommandExecutor {
         return txns;
     }
 
-    /** @throws IllegalStateException if this server does not know the command, or not all of it */
+    /**
+     * Executes a command.
+     *
+     * @throws IllegalStateException if this server does not know the command or one of its fields
+     */
     CommandResult execute(InternalRaftRequest command) {
         if (!command.getUnknownFields().asMap().isEmpty()) throw unknown(command);
         var forbidden = alarms.check(command);
@@ -92,7 +96,10 @@ final class CommandExecutor {
                 .build());
     }
 
-    /** As {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not available. */
+    /**
+     * Like {@link #range}, but reads no key-values yet. Throws {@link RequestException} if the revision is not
+     * available.
+     */
     DeferredResponse deferredRange(RangeRequest request) {
         long revision = store.revision();
         var error = store.checkRevision(request.getRevision());

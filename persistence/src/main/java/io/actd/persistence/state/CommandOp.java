@@ -23,7 +23,7 @@ final class CommandOp {
         return authOpName(command);
     }
 
-    /** Commands about users are called as their fields are, {@code auth_user_add} for example {@code AuthUserAdd}. */
+    /** Derives the name of an auth command from its field: {@code auth_user_add} becomes {@code AuthUserAdd}. */
     private static String authOpName(InternalRaftRequest command) {
         for (var field : command.getAllFields().keySet()) {
             if (!field.getName().startsWith("auth")) continue;

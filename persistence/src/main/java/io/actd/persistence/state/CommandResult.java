@@ -9,7 +9,7 @@ import io.actd.raft.Membership;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The effects of one command: {@link ApplyResult} without the request and its name. */
+/** The effects of one command: an {@link ApplyResult} without the request id and operation name. */
 record CommandResult(
         Outcome outcome,
         @Nullable DeferredResponse deferred,
@@ -42,7 +42,7 @@ record CommandResult(
         return new CommandResult(outcome, deferred, events, leaseChanges, changed, compacted);
     }
 
-    /** The response still lacks the key-values that {@code reads} names, if it names any. */
+    /** Defers the response if {@code reads} has key-values that it still lacks. */
     CommandResult with(DeferredResponse.Builder reads, MvccStore store) {
         if (reads.count() == 0 || !(outcome instanceof Outcome.Success(var skeleton))) return this;
         return new CommandResult(outcome, reads.build(store, skeleton), events, leaseChanges, membership, compacted);

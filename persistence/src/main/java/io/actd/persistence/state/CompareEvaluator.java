@@ -25,7 +25,7 @@ final class CompareEvaluator {
         return view.allMatch(range, kv -> holds(compare, kv), holdsForMissing(compare));
     }
 
-    /** A missing key has zeros, but no value: nothing is true about it, not even NOT_EQUAL (spec TX-14). */
+    /** A missing key has zeros but no value, so every value comparison fails, even NOT_EQUAL (spec TX-14). */
     private static boolean holdsForMissing(Compare compare) {
         return compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
     }

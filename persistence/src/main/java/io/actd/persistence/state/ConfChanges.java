@@ -6,21 +6,23 @@ import io.actd.protocol.api.Member;
 import io.actd.protocol.wal.ConfChange;
 import java.util.List;
 
-/** Builds and reads conf change entries with their JSON contexts (spec FM-19, FM-20). */
+/** Encodes and decodes conf change entries with their JSON contexts (spec FM-19, FM-20). */
 public final class ConfChanges {
     private ConfChanges() {}
 
-    /** The bootstrap entry of one initial member; no request waits for it. */
+    /** Encodes the bootstrap entry of one initial member. No request waits for it. */
     public static byte[] bootstrap(Member member) {
         return add(0, member);
     }
 
-    /** Adds a voter, or a learner if the member says so. */
+    /** Adds a voter, or a learner if {@code member} is one. */
     public static byte[] add(long requestId, Member member) {
         return add(requestId, member, 0);
     }
 
-    /** As {@link #add(long, Member)}; refused when applied if there are so many learners already. */
+    /**
+     * Like {@link #add(long, Member)}. A learner is rejected at apply time if there are already {@code maxLearners}.
+     */
     public static byte[] add(long requestId, Member member, int maxLearners) {
         boolean learner = member.getIsLearner();
         var context = new MemberJson.Context(member, false, learner ? maxLearners : 0);
@@ -29,23 +31,23 @@ public final class ConfChanges {
     }
 
     /**
-     * Removes the member whose disk was lost and adds another one in its place, in one step.
+     * Atomically replaces a member whose disk was lost.
      *
-     * @param replacement a learner with the name and the peer URLs of the lost member; its id is the identity of its disk
+     * @param replacement a learner with the name and peer URLs of the lost member; its id is the id of its disk
      */
     public static byte[] replace(long requestId, long lost, Member replacement) {
         var context = new MemberJson.Context(replacement, false, 0, lost, 0);
         return encode(requestId, ConfChange.Type.AddLearnerNode, replacement.getID(), MemberJson.context(context));
     }
 
-    /** Names the first disk of a member that was added; only from then on does it take part. */
+    /** Binds an added member to its first disk. The member participates only from then on. */
     public static byte[] bind(long requestId, long memberId, long disk) {
         var member = Member.newBuilder().setID(memberId).build();
         var context = new MemberJson.Context(member, false, 0, 0, disk);
         return encode(requestId, ConfChange.Type.UpdateNode, memberId, MemberJson.context(context));
     }
 
-    /** Makes a learner a voter. */
+    /** Promotes a learner to a voter. */
     public static byte[] promote(long requestId, long memberId) {
         var member = Member.newBuilder().setID(memberId).build();
         return encode(
@@ -55,7 +57,7 @@ public final class ConfChanges {
                 MemberJson.context(new MemberJson.Context(member, true, 0)));
     }
 
-    /** Gives a member other peer URLs. */
+    /** Changes the peer URLs of a member. */
     public static byte[] update(long requestId, long memberId, List<String> peerUrls) {
         var member =
                 Member.newBuilder().setID(memberId).addAllPeerURLs(peerUrls).build();
@@ -66,18 +68,22 @@ public final class ConfChanges {
                 MemberJson.context(new MemberJson.Context(member, false, 0)));
     }
 
-    /** Removes a member, for ever. */
+    /** Removes a member permanently. */
     public static byte[] remove(long requestId, long memberId) {
         return encode(requestId, ConfChange.Type.RemoveNode, memberId, new byte[0]);
     }
 
-    /** Whether this is an entry of {@link #replace}. */
+    /** Returns whether the entry was encoded by {@link #replace}. */
     public static boolean isReplacement(byte[] data) {
         var context = parse(data).getContext();
         return !context.isEmpty() && MemberJson.context(context.toByteArray()).replaces() != 0;
     }
 
-    /** @throws IllegalArgumentException if these are not the bytes of a conf change */
+    /**
+     * Decodes the payload of a conf change entry.
+     *
+     * @throws IllegalArgumentException if the bytes are not a conf change
+     */
     public static ConfChange parse(byte[] data) {
         try {
             return ConfChange.parseFrom(data);

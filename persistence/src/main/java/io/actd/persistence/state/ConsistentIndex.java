@@ -3,7 +3,7 @@ package io.actd.persistence.state;
 import io.actd.persistence.backend.Bucket;
 import io.actd.persistence.backend.BufferedBackend;
 
-/** How far the log is applied: the rows of bucket meta that every flush carries (spec FM-68). */
+/** The index and term of the last applied entry, which every flush writes to bucket meta (spec FM-68). */
 final class ConsistentIndex {
     static final byte[] CONSISTENT_INDEX = RecordCodec.utf8("consistent_index");
     static final byte[] TERM = RecordCodec.utf8("term");
@@ -13,7 +13,7 @@ final class ConsistentIndex {
     /** [persistent] its term. */
     private volatile long term;
 
-    /** [volatile] the index the last cut carried; writer thread only. */
+    /** [volatile] the index in the last flush batch; writer thread only. */
     private long flushedIndex;
 
     static ConsistentIndex load(BufferedBackend backend) {
@@ -39,7 +39,10 @@ final class ConsistentIndex {
         index = newIndex;
     }
 
-    /** Puts the rows behind everything applied so far; false if nothing was applied since the last cut. */
+    /**
+     * Buffers the index and term after everything applied so far. Returns false if nothing was applied since the last
+     * call.
+     */
     boolean writeIfAdvanced(BufferedBackend backend) {
         if (index == flushedIndex) return false;
         backend.put(Bucket.META, CONSISTENT_INDEX, RecordCodec.uint64(index));

@@ -14,20 +14,20 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the last applied entry from the rows of an engine, without loading the store. Blocking I/O. */
+/** Reads the last applied entry from a backend without loading the store. Blocking I/O. */
 public final class ConsistentIndexReader {
     private static final byte[] FIRST = {};
 
     private ConsistentIndexReader() {}
 
-    /** The last applied entry; {@link EntryId#ZERO} if the engine holds no complete store. */
+    /** Returns the last applied entry, or {@link EntryId#ZERO} if the backend has no complete store. */
     public static EntryId entry(Backend engine) {
         return entry(
                 engine.get(Bucket.META, ConsistentIndex.CONSISTENT_INDEX),
                 engine.get(Bucket.META, ConsistentIndex.TERM));
     }
 
-    /** The last applied entry, and the membership as of that entry. */
+    /** Returns the last applied entry and the membership as of that entry. */
     public static SnapshotMetadata of(Backend.View view) {
         var entry = entry(get(view, ConsistentIndex.CONSISTENT_INDEX), get(view, ConsistentIndex.TERM));
         var members = new ArrayList<Member>();
@@ -42,12 +42,12 @@ public final class ConsistentIndexReader {
         return new SnapshotMetadata(entry.index(), entry.term(), membership(members, registrations));
     }
 
-    /** True for the row with the applied index (spec FM-68). */
+    /** Returns true for the record that holds the consistent index (spec FM-68). */
     public static boolean isIndex(Bucket bucket, byte[] key) {
         return bucket == Bucket.META && Arrays.equals(key, ConsistentIndex.CONSISTENT_INDEX);
     }
 
-    /** @param registrations of members that have one, by their ids */
+    /** Derives the Raft membership. Members without an entry in {@code registrations} have the default one. */
     static Membership membership(Collection<Member> members, Map<Long, MemberRegistration> registrations) {
         var voters = new TreeSet<Long>();
         var learners = new TreeSet<Long>();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Always the present members, also after another store was installed, so callers may keep this object. */
+/** Delegates to the current store's members, so callers may keep this object when a snapshot is installed. */
 record CurrentMembershipView(Supplier<MembershipView> current) implements MembershipView {
     @Override
     public List<Member> all() {

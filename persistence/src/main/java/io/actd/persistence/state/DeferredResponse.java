@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * member creates it when it applies a command; only the member whose client waits reads it.
  */
 public final class DeferredResponse {
-    /** Up to this {@link MvccStore.ReadCost cost}, a response is built in memory, on a thread that other requests need too. */
+    /**
+     * Up to this {@link MvccStore.ReadCost cost}, a response is built in memory, on a thread that is shared with other
+     * requests.
+     */
     private static final long SMALL_BYTES = 512 << 10;
 
     /** The source of the key-values of one operation. Previous key-values are a range at the point before the change. */
@@ -27,7 +30,7 @@ public final class DeferredResponse {
                     RangeRequest.newBuilder().setKey(key).setRangeEnd(rangeEnd).build(), beforeChange);
         }
 
-        /** @param present where the request reads unless it names a revision */
+        /** Reads at the request's revision, or at {@code present} if it has none. */
         static Read of(RangeRequest request, ReadRevision present) {
             return new Read(request, request.getRevision() > 0 ? ReadRevision.of(request.getRevision()) : present);
         }
@@ -59,7 +62,7 @@ public final class DeferredResponse {
         private final List<@Nullable Read> reads = new ArrayList<>(1);
         private int count;
 
-        /** @param read null if the response of this operation has no key-values */
+        /** Adds an operation; {@code read} is null if its response has no key-values. */
         void add(@Nullable Read read) {
             reads.add(read);
             if (read != null) count++;
@@ -86,12 +89,13 @@ public final class DeferredResponse {
     }
 
     /**
-     * Keeps the revisions of the response from being compacted, and returns its reader, which must be closed. Reads nothing yet.
-     * For a write, call it before the next entry is applied, which may be a compaction.
+     * Protects the revisions of the response from compaction and returns its reader, which must be closed. Reads
+     * nothing yet. For a write, call it before the next entry is applied, which may be a compaction.
      *
-     * @param memory the share from which the reader takes its memory
+     * @param memory the share from which the reader acquires its memory
      * @throws io.actd.protocol.RequestException if the share is exhausted
-     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its revisions
+     * @throws io.actd.persistence.mvcc.ReadCompactedException if a compaction has been accepted above one of its
+     *     revisions
      */
     public ResponseReader open(MemoryBudgets.Share memory) {
         long oldest = Long.MAX_VALUE;
@@ -101,12 +105,12 @@ public final class DeferredResponse {
         return new ResponseReader(store, oldest, skeleton, reads, memory);
     }
 
-    /** Whether the response is small enough for {@link #readAll}. */
+    /** Returns whether the response is small enough for {@link #readAll}. */
     public boolean isSmall() {
         return isSmall(store, reads);
     }
 
-    /** Reads the whole response into memory without a limit, so only for one that is known to be small. Blocking I/O. */
+    /** Reads the whole response into memory without a limit, so it must be known to be small. Blocking I/O. */
     public Message readAll() {
         try (var reader = open(MemoryBudgets.unlimited())) {
             return reader.readAll();

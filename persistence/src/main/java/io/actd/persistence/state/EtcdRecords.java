@@ -8,23 +8,27 @@ import io.actd.protocol.lease.Lease;
 import java.util.Arrays;
 
 /**
- * Rows as etcd would have written them. actd writes the same rows, except that its cluster version also names features of actd.
+ * Produces records as etcd would write them. actd's records are the same, except that its cluster version also
+ * identifies actd's features.
  */
 public final class EtcdRecords {
     private EtcdRecords() {}
 
-    /** The row of a lease with its whole life before it. */
+    /** Writes the record of a lease with its full TTL remaining. */
     public static void lease(long leaseId, long ttlSeconds, RevisionRecords.BucketWriter store) {
         var lease = Lease.newBuilder().setID(leaseId).setTTL(ttlSeconds).build();
         store.put(Bucket.LEASE, RecordCodec.uint64(leaseId), lease.toByteArray());
     }
 
-    /** The lease of a row of bucket {@code lease}. */
+    /** Decodes the lease id from a key of bucket {@code lease}. */
     public static long leaseId(byte[] key) {
         return RecordCodec.uint64(key);
     }
 
-    /** The value etcd would have there. During a downgrade, the version of its cluster is the target. */
+    /**
+     * Returns the value that etcd would store for this record. During a downgrade, etcd's cluster version is the target
+     * version.
+     */
     public static byte[] value(Backend.View store, Bucket bucket, byte[] key, byte[] value) {
         boolean isVersion = bucket == Bucket.CLUSTER && Arrays.equals(key, ClusterTable.CLUSTER_VERSION);
         if (!isVersion) return value;

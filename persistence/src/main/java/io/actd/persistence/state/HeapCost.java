@@ -10,7 +10,7 @@ import io.actd.protocol.api.PutRequest;
  * An upper estimate of the heap that a command adds to the replicated state when it is applied.
  *
  * @param budget {@link Budget#STATE} or {@link Budget#AUTH}
- * @param bytes 0 for a command that adds nothing, such as a delete; these are accepted at any time
+ * @param bytes 0 for a command that adds nothing, such as a delete; these are always accepted
  */
 public record HeapCost(Budget budget, long bytes) {
     /** A lease in the lease table, and in the leader's timers. */
@@ -28,6 +28,7 @@ public record HeapCost(Budget budget, long bytes) {
     private static final long KEY_OVERHEAD_BYTES = 100;
     private static final int BCRYPT_BASE64_LENGTH = 80;
 
+    /** Estimates a command from the request alone, assuming that every key it puts is new. */
     public static HeapCost of(InternalRaftRequest request) {
         long stateBytes = SpaceCost.of(request, HeapCost::of, LEASE_BYTES);
         return stateBytes > 0 ? new HeapCost(Budget.STATE, stateBytes) : new HeapCost(Budget.AUTH, ofAuth(request));
@@ -51,7 +52,7 @@ public record HeapCost(Budget budget, long bytes) {
         return grows ? ofAuth(request, 1) : 0;
     }
 
-    /** The heap for a message with so many users, roles, granted roles and permissions. */
+    /** Estimates the heap of a message with {@code items} users, roles, granted roles and permissions. */
     static long ofAuth(MessageLite message, int items) {
         return AUTH_COPIES * message.getSerializedSize() + AUTH_ITEM_BYTES * items;
     }

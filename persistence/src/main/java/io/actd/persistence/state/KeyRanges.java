@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that several permissions cover together, as ascending intervals that neither overlap nor touch. So every covered range
- * lies within a single interval, which a binary search finds. Immutable.
+ * The union of several permissions' ranges, as ascending intervals that neither overlap nor touch. Every covered range
+ * therefore lies within a single interval, which a binary search finds. Immutable.
  */
 final class KeyRanges {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
@@ -18,7 +18,7 @@ final class KeyRanges {
         private final byte[] start;
         private final byte @Nullable [] end;
 
-        /** @param end exclusive, null: no end */
+        /** {@code end} is exclusive, and null for no upper bound. */
         Interval(byte[] start, byte @Nullable [] end) {
             this.start = start;
             this.end = end;
@@ -76,7 +76,7 @@ final class KeyRanges {
         return low == 0 ? null : intervals[low - 1];
     }
 
-    /** The end of a range as in spec K-1 to K-3; of a single key the next possible one. */
+    /** Returns the exclusive end of a range as in spec K-1 to K-3. For a single key, that is its successor. */
     private static byte @Nullable [] end(ByteString key, ByteString rangeEnd) {
         if (rangeEnd.equals(OPEN_END)) return null;
         return (rangeEnd.isEmpty() ? key.concat(OPEN_END) : rangeEnd).toByteArray();

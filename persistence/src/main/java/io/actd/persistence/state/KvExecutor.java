@@ -16,7 +16,9 @@ import io.actd.protocol.api.PutResponse;
 import io.actd.protocol.mvcc.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/** Executes puts, deletes and compactions (spec store.md), also the ones inside a txn. Writer thread. */
+/**
+ * Executes puts, deletes and compactions (spec store.md), including the operations inside a txn. Writer thread only.
+ */
 final class KvExecutor {
     private final MvccStore store;
     private final LeaseTable leases;
@@ -29,7 +31,7 @@ final class KvExecutor {
     }
 
     CommandResult put(PutRequest request) {
-        // The lease is looked at before the key (spec P-7).
+        // The lease is checked before the key (spec P-7).
         if (request.getLease() != 0 && !leases.exists(request.getLease())) {
             return CommandResult.failure(EtcdError.LEASE_NOT_FOUND); // spec P-2
         }
@@ -63,12 +65,12 @@ final class KvExecutor {
         return CommandResult.success(response.build()).withCompaction();
     }
 
-    /** A put inside a write whose checks have passed. */
+    /** Executes a put inside a txn that has passed its checks. */
     void putIn(WriteTxn txn, PutRequest request, DeferredResponse.Builder reads) {
         put(txn, request, previous(txn, request), reads);
     }
 
-    /** The response lacks its header and its key-values. */
+    /** Returns the response without its header and key-values. */
     DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, DeferredResponse.Builder reads) {
         // spec D-2
         reads.add(request.getPrevKv() ? Read.previous(request.getKey(), request.getRangeEnd(), txn.position()) : null);
@@ -76,13 +78,13 @@ final class KvExecutor {
         return DeleteRangeResponse.newBuilder().setDeleted(deleted);
     }
 
-    /** As {@link #commit(WriteTxn)}, for a write whose response needs these reads. */
+    /** Like {@link #commit(WriteTxn)}, and counts the reads that the response needs. */
     static @Nullable RevisionEvents commit(WriteTxn txn, DeferredResponse.Builder reads) {
         txn.countRanges(reads.count());
         return commit(txn);
     }
 
-    /** Ends a write; null if it changed nothing. */
+    /** Commits a write and returns its events, or null if it changed nothing. */
     static @Nullable RevisionEvents commit(WriteTxn txn) {
         boolean changed = txn.hasChanges();
         var events = txn.events();

@@ -1,6 +1,6 @@
 package io.actd.persistence.state;
 
-/** A change of a lease by an applied command, for the lessor's clock. */
+/** A change that an applied command made to a lease, for the lessor's timers. */
 public sealed interface LeaseChange {
     long leaseId();
 
@@ -8,6 +8,6 @@ public sealed interface LeaseChange {
 
     record Revoked(long leaseId) implements LeaseChange {}
 
-    /** The leader recorded how much life is left (spec L-7). */
+    /** The leader recorded the remaining TTL (spec L-7). */
     record Checkpointed(long leaseId, long remainingSeconds) implements LeaseChange {}
 }

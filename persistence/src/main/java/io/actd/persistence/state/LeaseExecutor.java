@@ -27,7 +27,11 @@ final class LeaseExecutor {
     private final MembershipView cluster;
     private final long localMinTtlSeconds;
 
-    /** @param localMinTtlSeconds the limit for commands that do not carry one */
+    /**
+     * Creates the executor.
+     *
+     * @param localMinTtlSeconds the minimum that applies until the cluster carries limits in the log
+     */
     LeaseExecutor(
             MvccStore store,
             LeaseTable leases,
@@ -41,7 +45,7 @@ final class LeaseExecutor {
         this.localMinTtlSeconds = localMinTtlSeconds;
     }
 
-    /** The proposer chose the id and the life (spec L-2); id 0 means none and can not be granted. */
+    /** The proposer chose the id and the TTL (spec L-2). Id 0 means no lease and cannot be granted. */
     CommandResult grant(LeaseGrantRequest request, long requestId) {
         long leaseId = request.getID();
         if (leaseId == 0) return CommandResult.failure(EtcdError.LEASE_NOT_FOUND);
@@ -76,7 +80,7 @@ final class LeaseExecutor {
         return CommandResult.success(response.build(), events).with(new LeaseChange.Revoked(leaseId));
     }
 
-    /** Unknown leases are passed over: they were revoked while the checkpoint was on its way. */
+    /** Skips unknown leases, which were revoked while the checkpoint was in flight. */
     CommandResult checkpoint(LeaseCheckpointRequest request, List<Long> grantIds) {
         var changes = new ArrayList<LeaseChange>();
         for (int i = 0; i < request.getCheckpointsCount(); i++) {
@@ -91,8 +95,8 @@ final class LeaseExecutor {
     }
 
     /**
-     * Whether the lease exists and is the one that the command means. A client may revoke a lease and grant the same ID again while
-     * the leader's expiry or checkpoint of the old lease is on its way into the log.
+     * Returns whether the lease exists and is the one that the command refers to. A client may revoke a lease and grant
+     * the same ID again while the leader's expiry or checkpoint of the old lease is still being proposed.
      */
     private boolean exists(long leaseId, List<Long> grantIds, int position) {
         var lease = leases.find(leaseId);

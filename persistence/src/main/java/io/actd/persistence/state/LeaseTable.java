@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases and the keys on them. Leases are rows of bucket lease (spec FM-69); their keys are known only from the pairs themselves
- * (spec L-18). Changed by the writer thread, readable from any.
+ * The leases and their attached keys. Leases are records of bucket lease (spec FM-69); attachments are stored only in
+ * the key-values (spec L-18). Modified by the writer thread, readable from any thread.
  */
 final class LeaseTable implements LeaseView {
     private static final class LeaseEntry {
@@ -42,14 +42,14 @@ final class LeaseTable implements LeaseView {
     private final ConcurrentMap<Long, LeaseEntry> leases = new ConcurrentHashMap<>();
     /** The lease of each key that has one (spec L-9). */
     private final PackedKeyMap leaseByKey = new PackedKeyMap();
-    /** The same as a set of lease IDs, each followed by a key. */
+    /** The reverse index: a set of lease IDs, each followed by a key. */
     private final PackedKeyMap keysByLease = new PackedKeyMap();
 
     private LeaseTable(BufferedBackend backend) {
         this.backend = backend;
     }
 
-    /** Reads the stored leases; the caller attaches their keys while it loads the pairs. */
+    /** Loads the stored leases. The caller attaches their keys while it loads the key-values. */
     static LeaseTable load(BufferedBackend backend) {
         var table = new LeaseTable(backend);
         RecordCodec.forEach(backend, Bucket.LEASE, (key, value) -> {
@@ -104,7 +104,7 @@ final class LeaseTable implements LeaseView {
         store(new LeaseEntry(leaseId, ttlSeconds, 0, grantId));
     }
 
-    /** Records how much life is left; 0 clears that (spec L-7). False if there is no such lease. */
+    /** Records the remaining TTL, or clears it if it is 0 (spec L-7). Returns false if there is no such lease. */
     boolean checkpoint(long leaseId, long remainingSeconds) {
         var lease = leases.get(leaseId);
         if (lease == null) return false;
@@ -113,7 +113,7 @@ final class LeaseTable implements LeaseView {
         return true;
     }
 
-    /** Forgets a lease whose keys are deleted already. */
+    /** Removes a lease whose keys are already deleted. */
     void remove(long leaseId) {
         leases.remove(leaseId);
         backend.delete(Bucket.LEASE, RecordCodec.uint64(leaseId));

@@ -4,22 +4,25 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The applied leases: their ids, how long they were granted for, and their keys. Readable from any thread. */
+/** The applied leases with their TTLs and keys. Readable from any thread. */
 public interface LeaseView {
     /**
-     * @param ttlSeconds granted
-     * @param remainingSeconds last checkpoint, 0 if none (spec L-7)
-     * @param grantId tells this lease from an earlier one with the same ID; 0 if it was granted without one
+     * The replicated state of a lease.
+     *
+     * @param ttlSeconds the granted TTL
+     * @param remainingSeconds the remaining TTL at the last checkpoint, 0 if there is none (spec L-7)
+     * @param grantId distinguishes this lease from an earlier one with the same ID; 0 if it was granted without one
      */
     record LeaseInfo(long leaseId, long ttlSeconds, long remainingSeconds, long grantId) {}
 
+    /** Returns the lease with this id, or null if there is none. */
     @Nullable
     LeaseInfo find(long leaseId);
 
-    /** The number of leases. */
+    /** Returns the number of leases. */
     int count();
 
-    /** All leases, ascending by id. */
+    /** Returns all leases in ascending order of their ids. */
     List<LeaseInfo> all();
 
     /**

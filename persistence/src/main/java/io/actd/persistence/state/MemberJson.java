@@ -11,15 +11,17 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * The JSON of etcd for members, contexts of conf changes, conf states and downgrades (spec FM-20, FM-68, FM-72, FM-73).
- * Ids are unsigned decimal numbers (spec FM-4); keys stand in a fixed order, empty ones are left out.
+ * etcd's JSON for members, conf change contexts, conf states and downgrades (spec FM-20, FM-68, FM-72, FM-73). Ids are
+ * unsigned decimal numbers (spec FM-4). Fields have a fixed order, and empty ones are omitted.
  */
 final class MemberJson {
     /**
-     * @param promote whether a learner is to become a voter; then nothing but the id counts
-     * @param maxLearners how many there may be with this one, by the flags of the member that adds it; 0: not said
-     * @param replaces the member whose disk was lost and whose place this one takes; 0: none
-     * @param disk the first disk of a member that was added; 0: none is told
+     * The context of a conf change.
+     *
+     * @param promote whether a learner is promoted, in which case only the member's id is used
+     * @param maxLearners the learner limit from the proposing member's flags; 0 if unset
+     * @param replaces the id of the member whose disk was lost and that this one replaces; 0 if none
+     * @param disk the first disk of an added member; 0 if unset
      */
     record Context(Member member, boolean promote, int maxLearners, long replaces, long disk) {
         Context(Member member, boolean promote, int maxLearners) {
@@ -67,7 +69,7 @@ final class MemberJson {
         return member(parse(RecordCodec.text(text)));
     }
 
-    /** Name and client URLs of the text, nothing else (spec FM-42). */
+    /** Parses only the name and the client URLs (spec FM-42). */
     static Member attributes(String text) {
         return attributes(parse(text)).build();
     }
@@ -124,7 +126,7 @@ final class MemberJson {
         return new BigInteger(Long.toUnsignedString(id));
     }
 
-    /** 0 if there is none. */
+    /** Returns 0 if the field is missing. */
     private static long id(JsonNode json, String name) {
         return Long.parseUnsignedLong(json.path(name).asText("0"));
     }

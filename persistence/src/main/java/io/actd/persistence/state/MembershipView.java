@@ -8,30 +8,35 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Members of the cluster as applied (spec cluster.md, FM-72, FM-73). Readable from any thread. */
+/** The applied members and versions of the cluster (spec cluster.md, FM-72, FM-73). Readable from any thread. */
 public interface MembershipView {
-    /** Ascending by id as unsigned numbers (spec M-1). */
+    /** Returns the members in ascending order of their unsigned ids (spec M-1). */
     List<Member> all();
 
+    /** Returns the member with this id, or null if there is none. */
     @Nullable
     Member find(long memberId);
 
+    /** Returns whether this id belonged to a removed member, and so can never be used again. */
     boolean wasRemoved(long memberId);
 
     /**
-     * The disk of each member, by member id, as far as the log names it; 0 while the cluster waits for the member's first disk.
-     * Founders are not included.
+     * Returns the disk ids that the log records, by member id; 0 while the cluster waits for a member's first disk.
+     * Initial members are not included.
      */
     Map<Long, Long> disks();
 
-    /** Whether this learner is to become a voter as soon as it has caught up, without an order of the operator. */
+    /** Returns whether this learner is promoted automatically as soon as it has caught up. */
     boolean isAutoPromote(long memberId);
 
-    /** The version that the whole cluster speaks; null until decided (spec MT-17). */
+    /** Returns the version that all members support, or null until it is decided (spec MT-17). */
     @Nullable
     ServerVersion version();
 
-    /** As clients are told it, e.g. {@code 3.7.0}, or the target of a downgrade; null until decided. */
+    /**
+     * Returns the version reported to clients, such as {@code 3.7.0}, or the target of a downgrade. Null until it is
+     * decided.
+     */
     default @Nullable String clusterVersion() {
         var downgrade = downgradeInfo();
         if (downgrade.getEnabled()) return downgrade.getTargetVersion();
@@ -39,16 +44,19 @@ public interface MembershipView {
         return version == null ? null : version.toEtcdVersion();
     }
 
-    /** Whether all members know this feature, and always will: only then may anything of it be proposed or sent. */
+    /**
+     * Returns whether all members support a feature, now and in the future. Only then may it be used in proposals or
+     * peer messages.
+     */
     default boolean allows(Feature feature) {
         var version = version();
         return version != null && version.has(feature);
     }
 
-    /** e.g. {@code 3.6.0}; null below 3.6 (spec FM-68, MT-9). */
+    /** Returns the storage version, such as {@code 3.6.0}, or null below 3.6 (spec FM-68, MT-9). */
     @Nullable
     String storageVersion();
 
-    /** The downgrade under way; the default instance if there is none (spec MT-16). */
+    /** Returns the downgrade in progress, or the default instance if there is none (spec MT-16). */
     DowngradeInfo downgradeInfo();
 }

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Turns the pairs of a range into its answer: filters, then sorts, then limits (spec RG-6 to RG-13). */
+/** Builds a range response from key-values: filters, then sorts, then limits (spec RG-6 to RG-13). */
 final class RangeAssembler {
     private RangeAssembler() {}
 
-    /** How many pairs to fetch, in the terms of {@link io.actd.persistence.mvcc.MvccStore#range}. */
+    /** Returns the limit to pass to {@link io.actd.persistence.mvcc.MvccStore#range}. */
     static long fetchLimit(RangeRequest request) {
         if (request.getCountOnly()) return -1;
         return hasFilters(request) || needsSorting(request) ? 0 : Math.max(0, request.getLimit());
     }
 
-    /** The answer without its header. {@code result} was fetched with {@link #fetchLimit}. */
+    /** Returns the response without its header. {@code result} must have been fetched with {@link #fetchLimit}. */
     static RangeResponse.Builder assemble(RangeRequest request, RangeResult result) {
         var response = RangeResponse.newBuilder().setCount(result.count());
         if (request.getCountOnly()) return response; // spec RG-8
@@ -39,13 +39,16 @@ final class RangeAssembler {
                 .setMore(more);
     }
 
-    /** Selects the pairs that belong to the answer, in the form in which they are sent. The limit is not applied yet. */
+    /** Applies the filters and {@code keys_only}, but not the limit. */
     static List<KeyValue> selected(RangeRequest request, List<KeyValue> keyValues) {
         var kept = hasFilters(request) ? filtered(request, keyValues) : keyValues;
         return request.getKeysOnly() ? keysOf(request, kept) : kept;
     }
 
-    /** Spec RG-9: etcd 3.7 does not read the rows for them, and so knows their leases only if it sorts by value. */
+    /**
+     * Spec RG-9: etcd 3.7 does not read the records for {@code keys_only}, so it returns leases only if it sorts by
+     * value.
+     */
     private static List<KeyValue> keysOf(RangeRequest request, List<KeyValue> keyValues) {
         boolean withLeases = request.getSortTarget() == SortTarget.VALUE;
         var keys = new ArrayList<KeyValue>(keyValues.size());
@@ -59,7 +62,7 @@ final class RangeAssembler {
         return keys;
     }
 
-    /** True if the answer is in another order than that of the keys, either way. */
+    /** Returns true if the response is sorted by anything other than the key. */
     static boolean sortsByNonKey(RangeRequest request) {
         return needsSorting(request) && request.getSortTarget() != SortTarget.KEY;
     }

@@ -20,18 +20,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-values of one operation, filtered, sorted and limited (spec RG-6 to RG-13). It knows their total length before it returns
- * the first, because protobuf and gRPC send lengths first. Used by a {@link ResponseReader}, and fails as that does.
+ * The key-values of one operation, filtered, sorted and limited (spec RG-6 to RG-13). Their total length is known
+ * before the first is returned, because protobuf and gRPC send lengths first. Used by a {@link ResponseReader}, and
+ * throws the same exceptions.
  */
 final class RangeScan {
-    /** Heap that a decoded key-value takes besides its bytes. */
+    /** The heap of a decoded key-value, excluding its bytes. */
     private static final int KEY_VALUE_BYTES = 200;
 
     /**
-     * Some key-values.
+     * A page of the result.
      *
-     * @param records each an encoded {@link KeyValue}
-     * @param storedBytes what was read for them, including key-values that a filter dropped
+     * @param records encoded {@link KeyValue}s
+     * @param storedBytes the bytes read for them, including key-values that a filter dropped
      */
     record Page(List<byte[]> records, long storedBytes) {}
 
@@ -47,7 +48,7 @@ final class RangeScan {
     private int maxRecordBytes;
     private boolean more;
 
-    /** @param memory grows by the key-values that must be held for sorting */
+    /** Measures the result. {@code memory} grows by the key-values that must be held for sorting. */
     RangeScan(ReadTxn txn, Read read, MemoryBudgets.Reservation memory) {
         this.request = read.request();
         this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
@@ -129,7 +130,7 @@ final class RangeScan {
         return count;
     }
 
-    /** Whether the limit cuts the result short. */
+    /** Whether the limit truncates the result. */
     boolean more() {
         return more;
     }

@@ -8,7 +8,7 @@ import io.actd.persistence.backend.BufferedBackend;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 
-/** Keys and values of the small buckets (spec store.md of formats.md). */
+/** Encodes and decodes the keys and values of the small buckets (spec formats.md). */
 final class RecordCodec {
     private static final byte[] FIRST = {};
 
@@ -30,13 +30,13 @@ final class RecordCodec {
     }
 
     static long uint64(byte[] bytes) {
-        if (bytes.length != Long.BYTES) throw new IllegalStateException("not a 64-bit row: " + bytes.length + " bytes");
+        if (bytes.length != Long.BYTES) throw new IllegalStateException("not a 64-bit value: " + bytes.length + " bytes");
         long number = 0;
         for (byte b : bytes) number = number << 8 | (b & 0xff);
         return number;
     }
 
-    /** Hex without padding, as member ids stand in row keys (spec FM-72). */
+    /** Hex without padding, the form of member ids in keys (spec FM-72). */
     static byte[] hex(long id) {
         return utf8(Long.toHexString(id));
     }
@@ -51,7 +51,7 @@ final class RecordCodec {
         try {
             return parser.parseFrom(bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("unreadable row in bucket " + text(bucket.bucketName()), e);
+            throw new IllegalStateException("unreadable record in bucket " + text(bucket.bucketName()), e);
         }
     }
 }

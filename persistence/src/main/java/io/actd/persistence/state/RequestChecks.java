@@ -11,13 +11,17 @@ import io.actd.protocol.api.TxnRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks requests before they are proposed (spec O-1 step 6). Null means that nothing is wrong. */
+/**
+ * Validates requests before they are proposed (spec O-1 step 6). Each check returns the error, or null if the request
+ * is valid.
+ */
 public final class RequestChecks {
     /** Nesting multiplies the limit of spec TX-2, and each operation takes a hundred times its encoded size on the heap. */
     private static final int MAX_NESTED_OPS = 16_384;
 
     private RequestChecks() {}
 
+    /** Requires a key and defined sort options. */
     public static @Nullable EtcdError check(RangeRequest request) {
         if (request.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED; // spec K-4
         if (request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
@@ -27,6 +31,7 @@ public final class RequestChecks {
         return null;
     }
 
+    /** Requires a key, and no value or lease if the request ignores it. */
     public static @Nullable EtcdError check(PutRequest request) {
         if (request.getKey().isEmpty()) return EtcdError.KEY_NOT_PROVIDED; // spec P-1
         if (request.getIgnoreValue() && !request.getValue().isEmpty()) return EtcdError.VALUE_PROVIDED; // spec P-5
@@ -34,16 +39,21 @@ public final class RequestChecks {
         return null;
     }
 
+    /** Requires a key. */
     public static @Nullable EtcdError check(DeleteRangeRequest request) {
         return request.getKey().isEmpty() ? EtcdError.KEY_NOT_PROVIDED : null;
     }
 
-    /** An undefined action would reach every member's log for nothing (spec MT-4). */
+    /** Rejects an undefined action, which would be replicated to every member for nothing (spec MT-4). */
     public static @Nullable EtcdError check(AlarmRequest request) {
         return request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED ? EtcdError.INVALID_ALARM_ACTION : null;
     }
 
-    /** @param maxTxnOps limit of spec TX-2 */
+    /**
+     * Validates the size and the operations of a txn, and rejects conflicting changes of one key.
+     *
+     * @param maxTxnOps the limit of spec TX-2
+     */
     public static @Nullable EtcdError check(TxnRequest request, int maxTxnOps) {
         var error = checkStructure(request, maxTxnOps);
         if (error != null) return error;
@@ -53,7 +63,7 @@ public final class RequestChecks {
                 : null;
     }
 
-    /** The number of compares and operations of a txn, in both branches and at all depths. */
+    /** Counts the compares and operations of a txn, in both branches and at all depths. */
     public static int operations(TxnRequest request) {
         return request.getCompareCount() + operations(request.getSuccessList()) + operations(request.getFailureList());
     }
@@ -66,19 +76,19 @@ public final class RequestChecks {
         return count;
     }
 
-    /** True if it needs no log entry (spec TX-17). */
+    /** Returns true if the txn needs no log entry (spec TX-17). */
     public static boolean isReadOnly(TxnRequest request) {
         return onlyRanges(request.getSuccessList(), false) && onlyRanges(request.getFailureList(), false);
     }
 
-    /** True if it may be answered without a read index (spec TX-18, but never without at least one range). */
+    /** Returns true if the txn can be served without a read index (spec TX-18). It must have at least one range. */
     public static boolean isSerializable(TxnRequest request) {
         return request.getSuccessCount() + request.getFailureCount() > 0
                 && onlyRanges(request.getSuccessList(), true)
                 && onlyRanges(request.getFailureList(), true);
     }
 
-    /** The order of spec TX-1. The limit shrinks with depth, so it also bounds the recursion (spec TX-2). */
+    /** Checks in the order of spec TX-1. The limit shrinks with depth, so it also bounds the recursion (spec TX-2). */
     private static @Nullable EtcdError checkStructure(TxnRequest request, int maxTxnOps) {
         int operations =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));

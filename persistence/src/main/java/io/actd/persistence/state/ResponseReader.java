@@ -24,18 +24,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link DeferredResponse} from the store in parts, whose concatenation is the protobuf encoding of the response. A part
- * ends behind a field, or behind the length prefix of a nested message. Its memory does not grow with the response, unless a range
- * is sorted by something other than its keys.
+ * Reads a {@link DeferredResponse} from the store in chunks, whose concatenation is the protobuf encoding of the
+ * response. A chunk ends after a field, or after the length prefix of a nested message. Memory use does not grow with
+ * the response, unless a range is sorted by something other than its keys.
  *
- * <p>One thread at a time; {@link #close} on any thread. Reads block, and throw {@link RequestException} if the memory for responses is exhausted,
- * {@link io.actd.persistence.mvcc.ReadCompactedException} if a compaction could not wait any longer, or
- * {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
+ * <p>Not thread-safe, except for {@link #close}. Reads block, and throw {@link RequestException} if the memory for
+ * responses is exhausted, {@link io.actd.persistence.mvcc.ReadCompactedException} if a compaction could not wait any
+ * longer, or {@link io.actd.persistence.backend.BackendClosedException} if the store was replaced or closed.
  */
 public final class ResponseReader implements AutoCloseable {
-    /** The stored bytes after which a part ends. */
+    /** A chunk ends after this many stored bytes. */
     static final int CHUNK_BYTES = 128 << 10;
-    /** The parts that a slow client retains: one in its connection and one read ahead, both in base64 if it uses JSON. */
+    /**
+     * The chunks that a slow client retains: one in its connection and one read ahead, both in base64 if it uses JSON.
+     */
     private static final int RETAINED_CHUNKS = 3;
     /** Heap for one operation of the request, of the response, and of this reader. */
     private static final int OPERATION_BYTES = 600;
@@ -78,7 +80,7 @@ public final class ResponseReader implements AutoCloseable {
         }
     }
 
-    /** The response without its key-values, counts and {@code more} flags. */
+    /** Returns the response without its key-values, counts and {@code more} flags. */
     public Message skeleton() {
         return skeleton;
     }
@@ -108,7 +110,7 @@ public final class ResponseReader implements AutoCloseable {
         return sizeBytes;
     }
 
-    /** Returns the next part, which may be empty; null at the end. Call {@link #prepare} first. */
+    /** Returns the next chunk, which may be empty, or null at the end. Call {@link #prepare} first. */
     public byte @Nullable [] next() {
         return next(CHUNK_BYTES);
     }
@@ -186,7 +188,7 @@ public final class ResponseReader implements AutoCloseable {
     private byte[] nextChunk(long maxBytes) {
         var encoders = new ArrayList<Encoder>();
         int length = 0;
-        // Counts stored bytes: a part must also end if a filter drops everything that is read.
+        // Counts stored bytes, so that a chunk also ends if a filter drops everything that is read.
         for (long read = 0; read < maxBytes && !remaining.isEmpty(); ) {
             switch (remaining.peek()) {
                 case Encoded(var bytes) -> {
@@ -222,7 +224,7 @@ public final class ResponseReader implements AutoCloseable {
         try {
             encoder.writeTo(out);
         } catch (IOException e) {
-            throw new IllegalStateException("a part is longer than computed", e);
+            throw new IllegalStateException("a chunk is longer than its computed length", e);
         }
         out.checkNoSpaceLeft();
     }

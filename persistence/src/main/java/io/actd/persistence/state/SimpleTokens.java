@@ -8,14 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logins this member has applied (spec A-23): each token stands for a user, and expires if it is not used for a while. In
- * memory only. Filled by the writer thread, used by any.
+ * The simple tokens that this member has applied (spec A-23). Each identifies a user, and expires when it is idle for
+ * too long. They are kept only in memory. Added by the writer thread, usable from any thread.
  */
 public final class SimpleTokens {
     private static final int TOKEN_BYTES = 200;
 
     private static final class Login {
-        /** Shared with the user, so a long name costs nothing here. */
+        /** Shared with the user's record, so a long name costs nothing here. */
         final ByteString user;
 
         volatile long lastUsedNanos;
@@ -30,7 +30,7 @@ public final class SimpleTokens {
     private final Clock clock;
     private final long limitBytes;
 
-    /** @param limitBytes beyond that, the token unused for longest is dropped, and its client must log in again */
+    /** Beyond {@code limitBytes}, the least recently used token is evicted, and its client must authenticate again. */
     SimpleTokens(Clock clock, long limitBytes) {
         this.clock = clock;
         this.limitBytes = limitBytes;
@@ -40,7 +40,10 @@ public final class SimpleTokens {
         return (long) TOKEN_BYTES * logins.size();
     }
 
-    /** The user a token stands for, null if it is unknown or was not used for {@code ttl}, to a thousandth. */
+    /**
+     * Returns the user of a token and refreshes it. Returns null if it is unknown or was idle for longer than
+     * {@code ttl}, with a precision of a thousandth of that.
+     */
     public @Nullable String use(String token, Duration ttl) {
         var login = logins.get(token);
         if (login == null) return null;
@@ -51,7 +54,7 @@ public final class SimpleTokens {
             logins.remove(token, login);
             return null;
         }
-        // Not written for each request: all processors read it.
+        // Not updated on every request, because all CPUs read this cache line.
         if (idle > ttlNanos / 1000) login.lastUsedNanos = now;
         return login.user.toStringUtf8();
     }

@@ -7,7 +7,7 @@ import io.actd.protocol.api.TxnRequest;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** How many bytes of the space quota a command is counted for (spec MT-6). */
+/** The bytes that a command is charged against the space quota (spec MT-6). */
 final class SpaceCost {
     private static final long PUT_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;

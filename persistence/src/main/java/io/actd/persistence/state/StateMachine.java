@@ -32,25 +32,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that the log determines: pairs, leases, alarms, members, cluster version, users. Applying the same entries in the
- * same order gives the same state and the same answers on every member.
+ * The replicated state machine: key-values, leases, alarms, members, cluster version and users. Applying the same
+ * entries in the same order gives the same state and the same results on every member.
  *
- * <p>{@link #apply}, {@link #install} and {@link #beginFlush} belong to one writer thread; every other method may be called from
- * any thread.
+ * <p>{@link #apply}, {@link #install}, {@link #beginFlush}, {@link #snapshotMetadata} and {@link #close} must be called
+ * by one writer thread. All other methods are thread-safe.
  */
 public final class StateMachine implements AutoCloseable {
-    /** About the size of the rows that are not pairs: marks, members, the cluster's version. */
+    /**
+     * The approximate size of the records outside bucket {@code key}: consistent index, members and cluster version.
+     */
     private static final long METADATA_BYTES = 1024;
 
     private static final ApplyResult NOTHING = new ApplyResult(0, null, null, null, List.of(), null, false, "");
 
     /**
-     * @param memberId this member
-     * @param clusterId its cluster
-     * @param quotaBytes space quota, 0 or less: none (spec MT-5)
-     * @param minLeaseTtlSeconds smallest lease life (spec L-2)
-     * @param maxLearners how many learners the cluster may have (spec M-5)
-     * @param version what this server speaks
+     * The member's settings that the state machine uses.
+     *
+     * @param quotaBytes the space quota, 0 or less for none (spec MT-5)
+     * @param minLeaseTtlSeconds the minimum TTL of a lease (spec L-2)
+     * @param maxLearners the maximum number of learners in the cluster (spec M-5)
+     * @param version the version of this server
      */
     public record Options(
             long memberId,
@@ -59,14 +61,12 @@ public final class StateMachine implements AutoCloseable {
             long minLeaseTtlSeconds,
             int maxLearners,
             ServerVersion version) {
-        /** Options with at most one learner, and the version of this build. */
+        /** Creates options with at most one learner and the version of this build. */
         public Options(long memberId, long clusterId, long quotaBytes, long minLeaseTtlSeconds) {
             this(memberId, clusterId, quotaBytes, minLeaseTtlSeconds, 1, ServerVersion.CURRENT);
         }
     }
 
-    // The state is replaced as a whole when a store from the leader is installed. A read that began on the old store
-    // ends there, or begins anew if the old engine was closed meanwhile.
 
     private final Environment environment;
     private final Options options;
@@ -82,14 +82,14 @@ public final class StateMachine implements AutoCloseable {
         current.registerGauges(environment.memory());
     }
 
-    /** Opens the applied state; blocking I/O. */
+    /** Loads the state from a backend and takes ownership of it. Blocking I/O. */
     public static StateMachine open(
             BufferedBackend backend, Environment environment, Options options, ResponseHeaders headers) {
         return new StateMachine(
                 new AppliedState(backend, environment, options, headers), environment, options, headers);
     }
 
-    /** The state on one store: one that is to be installed, or one that was replaced. */
+    /** A store that is not in use: one that is ready to be installed, or one that was replaced. */
     public static final class LoadedStore implements AutoCloseable {
         private final AppliedState state;
 
@@ -97,14 +97,14 @@ public final class StateMachine implements AutoCloseable {
             this.state = state;
         }
 
-        /** The last applied entry, and the membership as of that entry. */
+        /** Returns the last applied entry and the membership as of that entry. */
         public SnapshotMetadata snapshotMetadata() {
             return state.snapshotMetadata();
         }
 
         /**
-         * Waits for reads that are under way on it, then closes its engine without flushing. Blocking; not for the one in
-         * use.
+         * Waits for reads in progress, then closes the backend without flushing. Must not be called while this store is
+         * installed.
          */
         @Override
         public void close() {
@@ -112,15 +112,15 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Loads the state on another store, which is to replace this one. Any thread; blocking I/O. */
+    /** Loads another store, so that it can be {@link #install installed}. Blocking I/O. */
     public LoadedStore load(BufferedBackend other) {
         return new LoadedStore(new AppliedState(other, environment, options, headers));
     }
 
     /**
-     * Goes on with a newer store, received from the leader (§7). Writer thread.
+     * Switches to a newer store that was received from the leader (§7).
      *
-     * @return what was replaced, to be closed once its last flush has ended
+     * @return the replaced store, which must be closed once its last flush has completed
      */
     public LoadedStore install(LoadedStore newer) {
         var before = current;
@@ -159,29 +159,32 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Index of the last entry applied, of any kind; 0 if none (meta consistent_index, FM-68). Monotonic. */
+    /**
+     * Returns the index of the last applied entry of any type, or 0 if there is none (consistent_index, spec FM-68).
+     * Monotonic.
+     */
     public long appliedIndex() {
         return current.consistentIndex.index();
     }
 
-    /** Term of that entry. */
+    /** Returns the term of the entry at {@link #appliedIndex}. */
     public long appliedTerm() {
         return current.consistentIndex.term();
     }
 
-    /** The membership as of {@link #appliedIndex}. */
+    /** Returns the membership as of {@link #appliedIndex}. */
     public Membership membership() {
         return current.cluster.membership();
     }
 
-    /** Applied index, its term and the membership together; writer thread. */
+    /** Returns the applied index, its term and the membership as one consistent value. */
     public SnapshotMetadata snapshotMetadata() {
         return current.snapshotMetadata();
     }
 
     /**
-     * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Never fails for what a client sent:
-     * refusals are values. Anything thrown means this member can not go on.
+     * Applies the next entry, whose index must be {@code appliedIndex() + 1}. Client errors are returned as values. Any
+     * exception is fatal for this member.
      */
     public ApplyResult apply(Entry entry) {
         var consistentIndex = current.consistentIndex;
@@ -197,7 +200,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     private ApplyResult applyCommand(Payload payload) {
-        if (payload.bytes().length == 0) return NOTHING; // a new leader's entry (§8, spec FM-15)
+        if (payload.bytes().length == 0) return NOTHING; // a new leader's no-op entry (§8, spec FM-15)
         if (!(payload instanceof Command)) {
             var old = V2Entry.parse(payload.bytes());
             if (old != null) {
@@ -215,23 +218,25 @@ public final class StateMachine implements AutoCloseable {
         return current.clusterExecutor.change(change).toApplyResult(change.getId(), "");
     }
 
-    /** Cuts a flush that holds everything applied so far with the consistent index; null if there is nothing new. */
+    /** Returns a flush batch with everything applied so far and the consistent index, or null if nothing is new. */
     public BufferedBackend.@Nullable Flush beginFlush() {
         var state = current;
         return state.consistentIndex.writeIfAdvanced(state.backend) ? state.backend.beginFlush() : null;
     }
 
-    /** Answers a Range from the present state: no waiting for a read index here (spec store.md). */
+    /** Serves a Range from the current state (spec store.md). */
     public Outcome range(RangeRequest request) {
         return serve(state -> state.executor.range(request));
     }
 
-    /** Whether a Range has to read so much that no other request should wait behind it. This check itself reads little. */
+    /**
+     * Returns whether a Range reads so much that other requests should not queue behind it. The check itself is cheap.
+     */
     public boolean isLong(RangeRequest request) {
         return !request.getRangeEnd().isEmpty() && isLong(Stream.of(request));
     }
 
-    /** As {@link #isLong(RangeRequest)}, for the compares and both branches of a read-only Txn together. */
+    /** Like {@link #isLong(RangeRequest)}, for the compares and both branches of a read-only Txn together. */
     public boolean isLong(TxnRequest request) {
         var compares = request.getCompareList().stream().map(compare -> RangeRequest.newBuilder()
                 .setKey(compare.getKey())
@@ -250,23 +255,23 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /**
-     * Begins to read the response to a Range from the present state. The result must be closed.
+     * Opens a reader for the response to a Range. The reader must be closed.
      *
-     * @param memory the share from which the reader takes its memory
+     * @param memory the share from which the reader acquires its memory
      * @throws RequestException if the revision is not available, or the share is exhausted
      */
     public ResponseReader openRange(RangeRequest request, MemoryBudgets.Share memory) {
         return retryIfCompacted(state -> state.executor.deferredRange(request).open(memory));
     }
 
-    /** As {@link #openRange}, for a read-only Txn. Evaluates its compares: blocking I/O. */
+    /** Like {@link #openRange}, for a read-only Txn. Evaluates its compares, which is blocking I/O. */
     public ResponseReader openTxn(TxnRequest request, MemoryBudgets.Share memory) {
         return retryIfCompacted(state -> state.executor.txns().read(request).open(memory));
     }
 
     /**
-     * Answers a read-only Txn from the present state, at one revision (spec TX-17). {@link EtcdError#TOO_MANY_REQUESTS} if it is {@link
-     * #isLong(TxnRequest) long}, which a write can make it after that check.
+     * Serves a read-only Txn at one revision (spec TX-17). Fails with {@link EtcdError#TOO_MANY_REQUESTS} if it is
+     * {@link #isLong(TxnRequest) long}, which a write can cause after the caller has checked.
      */
     public Outcome readOnlyTxn(TxnRequest request) {
         try {
@@ -283,7 +288,10 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Repeats a read that a compaction has overtaken. The next attempt reads at a newer revision, or reports the compaction. */
+    /**
+     * Retries a read that a compaction has invalidated. The next attempt reads at a newer revision, or reports the
+     * compaction.
+     */
     private <T> T retryIfCompacted(Function<AppliedState, T> read) {
         while (true) {
             try {
@@ -294,7 +302,7 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** Blocking I/O. */
+    /** Serves HashKV, the hash of the key-value history (spec MT-15). Blocking I/O. */
     public Outcome hashKv(HashKVRequest request) {
         return serve(state -> {
             var result = state.store.hashKv(request.getRevision());
@@ -308,7 +316,10 @@ public final class StateMachine implements AutoCloseable {
         });
     }
 
-    /** Blocking I/O. Members agree only if nothing is applied or compacted meanwhile (spec MT-14). */
+    /**
+     * Serves Hash, the hash of all buckets. Members agree only if nothing is applied or compacted meanwhile (spec
+     * MT-14). Blocking I/O.
+     */
     public Outcome hash() {
         return serve(state -> {
             long revision = state.store.revision(); // when hashing begins (spec H-2)
@@ -319,20 +330,20 @@ public final class StateMachine implements AutoCloseable {
         });
     }
 
-    /** All rows as of the last flush, in the engine; at least what was reported as durable. Must be closed. */
+    /** Returns a view of the last flush, which covers at least what was reported as durable. It must be closed. */
     public Backend.View flushedView() {
         return withCurrentState(state -> state.backend.flushedView());
     }
 
-    /** The same, with how much it is at most. */
+    /** Like {@link #flushedView}, with upper bounds for its size. */
     public MvccStore.FlushedView flushedViewWithBounds() {
         return withCurrentState(state -> state.store.flushedView());
     }
 
     /**
-     * {@link EtcdError#NO_SPACE} if the request would exceed the space quota of this member, which is then to raise the
-     * alarm (spec MT-6); null if it may be proposed. Alarms are looked at when a command is applied, where all members
-     * agree about them (spec MT-7, MT-8).
+     * Returns {@link EtcdError#NO_SPACE} if the request would exceed this member's space quota, in which case the
+     * caller must raise the alarm (spec MT-6). Returns null if it may be proposed. Alarms are checked at apply time, so
+     * that all members agree (spec MT-7, MT-8).
      */
     public @Nullable EtcdError checkQuota(InternalRaftRequest request) {
         if (options.quotaBytes() <= 0) return null;
@@ -342,85 +353,86 @@ public final class StateMachine implements AutoCloseable {
                 : null;
     }
 
-    /** The smallest life of leases granted through this member, in seconds (spec L-2). */
+    /** Returns the minimum TTL of leases granted through this member (spec L-2). */
     public long minLeaseTtlSeconds() {
         return options.minLeaseTtlSeconds();
     }
 
-    /** Whether a NOSPACE alarm, as applied here, stops the request (spec MT-7). */
+    /** Returns whether an applied NOSPACE alarm blocks the request (spec MT-7). */
     public boolean isBlockedByNoSpaceAlarm(InternalRaftRequest request) {
         return current.alarms.isBlockedByNoSpace(request);
     }
 
     /**
-     * Whether this store holds wrong data. Nothing is to be read from it, and nothing is applied to it, until a newer one is
+     * Returns whether this store is known to be corrupt. It must not be read or applied to until a newer one is
      * installed.
      */
     public boolean isCorrupt() {
         return current.corrupt;
     }
 
-    /** Marks this store as corrupt, also for the time after a restart. Any thread; blocking I/O. */
+    /** Durably marks this store as corrupt. Blocking I/O. */
     public void markCorrupt() {
         current.markCorrupt();
     }
 
-    /** The present store. A caller that reads it step by step may find its engine closed, because a newer store was installed. */
+    /** Returns the current store. A caller that keeps it may find its backend closed after a snapshot is installed. */
     public MvccStore store() {
         return current.store;
     }
 
-    /** The present state; to be fetched again for each use. */
+    /** Returns the leases of the current store. Do not keep the result. */
     public LeaseView leases() {
         return current.leases;
     }
 
-    /** Always the present members, so callers may keep this object. */
+    /** Returns a view that always shows the current members, so callers may keep it. */
     public MembershipView members() {
         return members;
     }
 
-    /** The present state; to be fetched again for each use. */
+    /** Returns the alarms of the current store. Do not keep the result. */
     public AlarmView alarms() {
         return current.alarms;
     }
 
-    /** The present users and rights. */
+    /** Returns the current users, roles and permissions. */
     public AuthState auth() {
         return current.auth.current();
     }
 
-    /** The rights of the caller at this moment. */
+    /** Returns the checks for a caller, against the current permissions. */
     public AuthChecks checks(AuthInfo caller) {
         var state = current;
         return new AuthChecks(state.auth.current(), caller, state.leases);
     }
 
-    /** The logins known here; to be fetched again for each use. */
+    /** Returns the simple tokens of the current store. Do not keep the result. */
     public SimpleTokens tokens() {
         return current.tokens;
     }
 
-    /** Bytes applied but not flushed. */
+    /** Returns the heap used by records that are applied but not flushed, in bytes. */
     public long bufferedBytes() {
         return current.backend.bufferedBytes();
     }
 
-    /** Physical size in bytes (spec MT-9). */
+    /** Returns the physical size in bytes (spec MT-9). */
     public long dbSizeBytes() {
         return current.store.sizeBytes();
     }
 
-    /** The part of {@link #dbSizeBytes} that the rows themselves take. */
+    /** Returns the part of {@link #dbSizeBytes} that is used by uncompacted records. */
     public long dbSizeInUseBytes() {
         var store = current.store;
         return Math.min(store.sizeInUseBytes() + METADATA_BYTES, store.sizeBytes());
     }
 
     /**
-     * Gives the space of removed rows back to the file system while others read and write. Blocking I/O, may take long.
+     * Returns the space of deleted records to the file system, concurrently with reads and writes. Blocking I/O that
+     * may take long.
      *
-     * @param pause as in {@link MvccStore#defragment}
+     * @param pause see {@link MvccStore#defragment}
      */
     public void defragment(LongConsumer pause) {
         withCurrentState(state -> {
@@ -429,7 +441,7 @@ public final class StateMachine implements AutoCloseable {
         });
     }
 
-    /** Flushes and closes; writer thread, after the last read ended. */
+    /** Flushes and closes the store. Call it after the last read has finished. */
     @Override
     public void close() {
         var state = current;

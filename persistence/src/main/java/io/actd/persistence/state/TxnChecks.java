@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the operations on a txn's path against the state before it, so that a txn that has begun to run can not fail
- * (spec TX-8).
+ * Validates the operations on a txn's path against the state before it, so that a txn cannot fail once it has started
+ * to run (spec TX-8).
  */
 final class TxnChecks {
     private final TxnReadView before;
@@ -65,8 +65,8 @@ final class TxnChecks {
     }
 
     /**
-     * A put that keeps the value or lease of a key which an earlier operation of the same txn deletes: validation
-     * refuses most of these, the rest would have nothing to keep (spec TX-5).
+     * Rejects a put with ignore_value or ignore_lease whose key an earlier operation of the same txn deletes. Request
+     * validation catches most of these; the rest would have no previous key-value (spec TX-5).
      */
     private static final class IgnoreFlagCheck implements Function<RequestOp, @Nullable EtcdError> {
         private final List<KeyRange> deleted = new ArrayList<>();

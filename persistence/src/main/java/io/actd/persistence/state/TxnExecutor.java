@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes txns: chooses all branches, checks all operations on the path, then runs them at one revision (spec TX-6,
- * TX-8, TX-12). Writing txns belong to the writer thread, reading ones to any.
+ * TX-8, TX-12). Writes run on the writer thread, and read-only txns on any thread.
  */
 final class TxnExecutor {
     private final MvccStore store;
@@ -69,7 +69,7 @@ final class TxnExecutor {
         return execution.reads.build(store, response.build());
     }
 
-    /** One execution of a chosen path. It reads no key-values for the response, and only notes where they are. */
+    /** One execution of a chosen path. It reads no key-values for the response, and only records where they are. */
     private final class Execution {
         private final long beginRevision;
         /** Null in a read-only txn. */
@@ -82,7 +82,7 @@ final class TxnExecutor {
             this.txn = txn;
         }
 
-        /** In list order, depth first; one answer per operation (spec TX-10). */
+        /** Executes depth first in list order, with one response per operation (spec TX-10). */
         TxnResponse.Builder execute(TxnPath path) {
             var response = TxnResponse.newBuilder().setSucceeded(path.succeeded()); // spec TX-11
             int nested = 0;
@@ -116,7 +116,7 @@ final class TxnExecutor {
                     var deleted = kv.deleteRange(Objects.requireNonNull(txn), op.getRequestDeleteRange(), reads);
                     responseOp.setResponseDeleteRange(deleted.setHeader(header()));
                 }
-                case REQUEST_TXN, REQUEST_NOT_SET -> {} // handled above; refused by validation (spec TX-3)
+                case REQUEST_TXN, REQUEST_NOT_SET -> {} // handled above; rejected by validation (spec TX-3)
             }
             return responseOp;
         }
@@ -125,7 +125,7 @@ final class TxnExecutor {
             return txn == null ? ReadRevision.of(beginRevision) : txn.position();
         }
 
-        /** Only the revision: begin, or one more as soon as anything was changed (spec R-8). */
+        /** An inner header has only the revision: the initial one, or the next once anything was changed (spec R-8). */
         private ResponseHeader header() {
             return ResponseHeader.newBuilder().setRevision(position().main()).build();
         }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds two changes of one key in one branch of a txn (spec TX-4), as far as etcd finds them (spec TX-5).
+ * Detects two changes of one key in one branch of a txn (spec TX-4), to the extent that etcd does (spec TX-5).
  *
- * <p>One instance stands for one list of operations: the keys it puts and the ranges it deletes, those of its nested
- * txns included. Both branches of a nested txn exclude each other, so they may put the same key.
+ * <p>An instance represents one list of operations: the keys it puts and the ranges it deletes, including those of
+ * nested txns. The two branches of a nested txn are mutually exclusive, so they may put the same key.
  */
 final class TxnOverlaps {
     private final Set<ByteString> puts = new HashSet<>();
@@ -28,7 +28,10 @@ final class TxnOverlaps {
         return collect(ops).found;
     }
 
-    /** Deletes of the list first, then nested txns in order, then puts of the list: each is held against all before. */
+    /**
+     * Collects the list's deletes first, then its nested txns in order, then its puts. Each is checked against all
+     * earlier ones.
+     */
     private static TxnOverlaps collect(List<RequestOp> ops) {
         var all = new TxnOverlaps();
         for (RequestOp op : ops) {

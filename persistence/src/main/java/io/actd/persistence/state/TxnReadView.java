@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key space before a txn, against which its compares and checks run. Off the writer thread, a compaction may overtake its
- * revision: the results are then invalid, and the reader must begin anew.
+ * The key space before a txn, against which its compares and checks run. Off the writer thread, a compaction may pass
+ * its revision. The results are then invalid, and the caller must retry.
  */
 final class TxnReadView {
     private static final long PAGE_BYTES = 128 << 10;

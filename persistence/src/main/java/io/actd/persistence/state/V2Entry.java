@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of the v2 API, as etcd up to 3.5 writes it into its log to publish members and the cluster version (spec
- * FM-42). Everything else of that API has no effect here.
+ * A v2 API command, as etcd up to 3.5 writes it to publish members and the cluster version (spec FM-42). All other v2
+ * commands are ignored.
  */
 record V2Entry(String method, String path, String value) {
     private static final int ID = 1 << 3;
@@ -19,7 +19,7 @@ record V2Entry(String method, String path, String value) {
     private static final Set<String> METHODS = Set.of("PUT", "POST", "DELETE", "QGET", "SYNC", "GET", "HEAD");
     private static final Pattern ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
 
-    /** Null if the bytes are a command of our time: those never have a field 2. */
+    /** Returns null for a v3 command, which never has a field 2. */
     static @Nullable V2Entry parse(byte[] bytes) {
         if (bytes[0] != ID && bytes[0] != METHOD) return null;
         try {
@@ -33,7 +33,7 @@ record V2Entry(String method, String path, String value) {
             var method = in.readString();
             return METHODS.contains(method) ? rest(method, in) : null;
         } catch (IOException e) {
-            return null; // not that shape: let the parser of commands say what is wrong
+            return null; // not a v2 entry: the v3 parser reports the error
         }
     }
 

@@ -1,4 +1,6 @@
-/** Applied state: executes committed commands against the store, leases, alarms and members. */
+/**
+ * The replicated state machine: executes committed commands against the key-values, leases, alarms, members and users.
+ */
 @NullMarked
 package io.actd.persistence.state;
 

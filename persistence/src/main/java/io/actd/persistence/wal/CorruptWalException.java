@@ -4,9 +4,9 @@ import io.actd.raft.LogRollbackException;
 import java.nio.file.Path;
 
 /**
- * The log does not say what was written into it, at a place where a crash cannot be the reason (spec FM-35).
+ * Thrown if the WAL is corrupt in a way that a crash cannot explain (spec FM-35).
  *
- * <p>Thrown before anything on disk is changed. The member must not start with this log.
+ * <p>Nothing on disk has been modified at that point. The member must not start with this WAL.
  */
 public final class CorruptWalException extends LogRollbackException {
     private static final long serialVersionUID = 1L;
@@ -15,6 +15,7 @@ public final class CorruptWalException extends LogRollbackException {
     private final long offset;
     private final String reason;
 
+    /** Reports an invalid record at a byte offset of a segment. */
     public CorruptWalException(Path path, long offset, String reason) {
         super("WAL damaged: " + path + " at byte " + offset + ": " + reason);
         this.path = path;
@@ -22,16 +23,17 @@ public final class CorruptWalException extends LogRollbackException {
         this.reason = reason;
     }
 
-    /** The segment. */
+    /** Returns the corrupt segment. */
     public Path path() {
         return path;
     }
 
-    /** Where the wrong record starts in the segment. */
+    /** Returns the byte offset of the invalid record in the segment. */
     public long offset() {
         return offset;
     }
 
+    /** Returns what is wrong, without the location. */
     public String reason() {
         return reason;
     }

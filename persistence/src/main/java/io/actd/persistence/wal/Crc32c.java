@@ -4,10 +4,10 @@ import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /**
- * CRC-32C that can go on from any earlier value (spec FM-2), at the speed of the JDK's intrinsic.
+ * A CRC-32C that can resume from any earlier value (spec FM-2), at the speed of the JDK's intrinsic.
  *
- * <p>The JDK's own cannot be given a start value. But feeding four bytes is a bijection on its 32-bit state, so for
- * every value there are four bytes that lead to it from the start: feeding these first <em>is</em> the start value.
+ * <p>The JDK's class cannot be seeded. But an update with four bytes is a bijection on its 32-bit state, so for every
+ * value there are four bytes that lead to it from the initial state. Feeding those first has the effect of a seed.
  */
 final class Crc32c {
     private static final int POLYNOMIAL = 0x82F63B78;
@@ -15,7 +15,7 @@ final class Crc32c {
 
     private final CRC32C crc = new CRC32C();
 
-    /** Continues from a finished value: 0 is that of no bytes at all. */
+    /** Resumes from a finished checksum; 0 is the checksum of no bytes. */
     void startFrom(int value) {
         crc.reset();
         if (value == 0) return;
@@ -32,12 +32,12 @@ final class Crc32c {
     }
 
     /**
-     * Finds the single bit whose flip makes the stored value right. Returns which of the last {@code length} bytes has it, or
-     * {@code length} for the stored value itself; empty if no single bit does.
+     * Finds the single flipped bit that explains a mismatch. Returns its byte's index among the last {@code length}
+     * bytes, {@code length} if it is in the stored checksum, or empty if no single bit explains it.
      *
-     * <p>A flipped bit changes the value by something that depends only on its distance from the end. So take the difference back
-     * towards the front until it is a single bit of the byte at hand. That another kind of damage looks like this has a
-     * probability of 8 length / 2³².
+     * <p>A flipped bit changes the checksum by a value that depends only on its distance from the end. The method
+     * therefore runs the difference backwards until it is a single bit of the current byte. Other corruption looks like
+     * this with a probability of 8 length / 2³².
      */
     static OptionalInt flippedByte(int stored, int computed, int length) {
         int difference = stored ^ computed;
@@ -49,7 +49,7 @@ final class Crc32c {
         return OptionalInt.empty();
     }
 
-    /** Takes the register back over zero bits. */
+    /** Runs the register backwards over zero bits. */
     private static int unshift(int register, int bits) {
         int s = register;
         for (int i = 0; i < bits; i++) s = s < 0 ? ((s ^ POLYNOMIAL) << 1) | 1 : s << 1;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The part of a file that is in memory; moves along with what is asked for. */
+/** A sliding read buffer over a file. */
 final class FileWindow {
     private static final int WINDOW_BYTES = 256 * 1024;
     private static final byte[] ZEROS = new byte[WINDOW_BYTES];
@@ -35,7 +35,7 @@ final class FileWindow {
         return window;
     }
 
-    /** Makes these bytes of the file available. Returns where in {@link #bytes} they start. */
+    /** Loads a range of the file, and returns its offset in {@link #bytes}. */
     int load(long from, int length) throws IOException {
         if (from >= windowOffset && from + length <= windowOffset + windowLength) return (int) (from - windowOffset);
         if (length > window.length) window = new byte[length];
@@ -49,7 +49,7 @@ final class FileWindow {
         return 0;
     }
 
-    /** True if there is nothing but zeros in this range; what is behind the end counts as zero. */
+    /** Returns true if the range has only zeros. Bytes past the end count as zero. */
     boolean isZero(long from, long to) throws IOException {
         long end = Math.min(to, size);
         for (long at = from; at < end; ) {

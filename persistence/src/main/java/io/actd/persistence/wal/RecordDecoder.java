@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeSet;
 
-/** Decodes the content of log records; throws {@link CorruptWalException} if a record makes no sense. */
+/** Decodes the data of WAL records, and throws {@link CorruptWalException} if it is invalid. */
 final class RecordDecoder {
     private RecordDecoder() {}
 
@@ -30,14 +30,14 @@ final class RecordDecoder {
         var message = message(segment, record, SnapshotMarkRecord.parser());
         var conf = message.getConfState();
         if (conf.getVotersOutgoingCount() + conf.getLearnersNextCount() > 0)
-            throw corruption(segment, record, "mark within a joint configuration, which is not supported");
+            throw corruption(segment, record, "snapshot record within a joint configuration, which is not supported");
         return new SnapshotMetadata(
                 message.getIndex(),
                 message.getTerm(),
                 Membership.of(new TreeSet<>(conf.getVotersList()), new TreeSet<>(conf.getLearnersList())));
     }
 
-    /** By hand, since this is most of a log: one copy, and no field passes that is not known. */
+    /** Decoded by hand, because entries are most of a WAL: this copies the payload once and rejects unknown fields. */
     static Entry entry(Path segment, Valid record) throws IOException {
         long type = 0;
         long term = 0;
@@ -59,7 +59,7 @@ final class RecordDecoder {
         }
         if (term <= 0 || index <= 0) throw corruption(segment, record, "entry without term or index");
         if (type != 0 && type != 1) throw corruption(segment, record, "entry type " + type + " is not supported");
-        // A flipped record type makes a conf change of a hard state: it has no data.
+        // A bit flip in the record type can turn a hard state into a conf change without data.
         if (type == 1 && payload == Payload.EMPTY) throw corruption(segment, record, "conf change without data");
         return new Entry(term, index, type == 0 ? Entry.Type.NORMAL : Entry.Type.CONF_CHANGE, payload);
     }

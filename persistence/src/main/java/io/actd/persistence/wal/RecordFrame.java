@@ -1,6 +1,6 @@
 package io.actd.persistence.wal;
 
-/** Types of a record and layout of its frame (spec FM-9, FM-11). */
+/** The record types and the layout of a record's frame (spec FM-9, FM-11). */
 final class RecordFrame {
     static final int METADATA = 1;
     static final int ENTRY = 2;
@@ -19,7 +19,7 @@ final class RecordFrame {
         return padding == 0 ? length : (0x80L | padding) << 56 | length;
     }
 
-    /** Zero bytes behind a record, so that the next length word starts at a multiple of 8. */
+    /** The number of zero bytes after a record, which align the next length word to 8 bytes. */
     static int padding(long length) {
         return (int) (-length & 7);
     }

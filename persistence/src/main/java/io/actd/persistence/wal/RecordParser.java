@@ -1,11 +1,11 @@
 package io.actd.persistence.wal;
 
 /**
- * Takes the protobuf envelope of a record apart: {@code type#1, crc#2, data#3}, absent numbers being 0 (spec FM-3,
- * FM-11). Stricter than protobuf: a field it does not know is damage. Holds the result of the last call.
+ * Parses the protobuf envelope of a record: {@code type#1, crc#2, data#3}, where absent numbers are 0 (spec FM-3,
+ * FM-11). Unlike protobuf, it treats an unknown field as corruption. The fields hold the result of the last call.
  */
 final class RecordParser {
-    /** No envelope has more bytes in front of its data. */
+    /** The maximum size of an envelope before its data. */
     static final int MAX_HEADER_BYTES = 32;
 
     private static final int MAX_VARINT_BYTES = 10;
@@ -19,12 +19,12 @@ final class RecordParser {
     private String problem = "";
 
     /**
-     * Reads an envelope of which possibly only the front is there.
+     * Parses an envelope that may be truncated.
      *
-     * @param at where in {@code bytes} it starts
-     * @param available bytes there are
-     * @param length bytes there should be
-     * @return false if it cannot be right, with {@link #problem} saying why
+     * @param at its offset in {@code bytes}
+     * @param available the number of bytes present
+     * @param length the number of bytes expected
+     * @return false if it is invalid; {@link #problem} then has the reason
      */
     boolean parse(byte[] bytes, int at, int available, long length) {
         if (!fields(bytes, at, available, length)) return false;
@@ -32,7 +32,7 @@ final class RecordParser {
         return true;
     }
 
-    /** Length the envelope must have by what it says about its data; 0 if it does not say. */
+    /** Returns the envelope's length as implied by its data field, or 0 if that is unknown. */
     int lengthFromHeader(byte[] bytes, int at, int available) {
         fields(bytes, at, available, Long.MAX_VALUE);
         return dataLength < 0 || dataFrom + dataLength > Integer.MAX_VALUE ? 0 : (int) (dataFrom + dataLength);
@@ -67,7 +67,7 @@ final class RecordParser {
         return true;
     }
 
-    /** Reads on from {@link #inspectedBytes}. */
+    /** Reads a varint at {@link #inspectedBytes}. */
     private boolean varint(byte[] bytes, int at, int available) {
         varint = 0;
         for (int i = 0; i < MAX_VARINT_BYTES && inspectedBytes < available; i++) {
@@ -91,17 +91,17 @@ final class RecordParser {
         return crc;
     }
 
-    /** Where the data starts, from the start of the envelope. */
+    /** Returns the offset of the data within the envelope. */
     int dataFrom() {
         return dataFrom;
     }
 
-    /** -1 if there is no data field. */
+    /** Returns -1 if there is no data field. */
     int dataLength() {
         return (int) dataLength;
     }
 
-    /** Bytes of the envelope the verdict rests on, from its start. */
+    /** Returns how many leading bytes of the envelope the result depends on. */
     int inspectedBytes() {
         return inspectedBytes;
     }

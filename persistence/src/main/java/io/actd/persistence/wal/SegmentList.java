@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments on disk: a front that is only kept, and the rest up to the tail that is needed and therefore locked
- * (spec FM-27, FM-28).
+ * The segments on disk: released ones that wait to be purged, followed by those that are still needed and therefore
+ * locked (spec FM-27, FM-28).
  */
 final class SegmentList {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
 
-    /** Most bytes in segments that are kept only for peers. */
+    /** The limit for segments that are retained only for lagging peers. */
     private static final long MAX_RETAINED_BYTES = 2L << 30;
 
     private final Disk disk;
@@ -45,14 +45,14 @@ final class SegmentList {
         all = List.copyOf(locked);
     }
 
-    /** All that are held, in order; never changes. */
+    /** Returns an immutable list of the locked segments, in order. */
     List<Segment> all() {
         return all;
     }
 
     /**
-     * Everything up to {@code index} is in a snapshot: lets go of the segments before the one that index is in. Of these the
-     * ones with entries from {@code keepFrom} on stay as long as there is plenty of space.
+     * Releases the segments before the one that contains {@code index}, which a snapshot now covers. Those with entries
+     * from {@code keepFrom} on are retained as long as there is enough disk space.
      */
     void release(long index, long keepFrom) throws IOException {
         long needed = sequenceOf(index);
@@ -87,7 +87,7 @@ final class SegmentList {
         if (!old.isEmpty()) options.background().execute(() -> delete(old));
     }
 
-    /** Oldest first; what cannot be deleted now is found again at the next start. */
+    /** Deletes the oldest first. A segment that cannot be deleted now is found again at the next start. */
     private void delete(List<Path> segments) {
         for (var path : segments) {
             failpoints.hit(WalFailpoints.BEFORE_PURGE);

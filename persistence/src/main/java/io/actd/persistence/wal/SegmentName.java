@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Name of a segment (spec FM-6): order by sequence is order by name.
+ * The file name of a segment (spec FM-6). Names sort in sequence order.
  *
- * @param sequence counts the segments of a log from 0
- * @param firstIndex index of the first entry the segment may hold; 0 in the first segment of a new log
+ * @param sequence the number of the segment in the WAL, from 0
+ * @param firstIndex the index of the first entry that the segment may hold; 0 in the first segment of a new WAL
  */
 record SegmentName(long sequence, long firstIndex) {
     static final SegmentName FIRST = new SegmentName(0, 0);

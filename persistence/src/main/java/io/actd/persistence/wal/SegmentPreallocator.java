@@ -14,17 +14,20 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the next segment ready, so that a cut waits neither for space nor for zeros (spec FM-25). Used by the thread of the
- * log; only making the file runs elsewhere.
+ * Preallocates the next segment, so that a rollover does not wait for space to be allocated and zeroed (spec FM-25).
+ * Used by the WAL's thread; only the allocation runs in the background.
  */
 final class SegmentPreallocator {
-    /** Zeros make a small sync faster. For syncs of this size they only double the writes, so the next segment is a sparse file. */
+    /**
+     * Written zeros speed up small syncs. For syncs of this size they only double the I/O, so the next segment is a
+     * sparse file.
+     */
     private static final long LARGE_SYNC_BYTES = 256 << 10;
 
     /** A sparse file reserves no space, so the disk must have this much free. */
     private static final long MIN_FREE_BYTES_FOR_SPARSE = 1L << 30;
 
-    /** A locked file of a segment's length that reads as zeros, under a name that readers skip. */
+    /** A locked, zero-filled file of segment size, under a name that readers skip. */
     record Spare(Path path, DiskFile file) {}
 
     private final Disk disk;
@@ -45,9 +48,9 @@ final class SegmentPreallocator {
     }
 
     /**
-     * Starts making the next segment unless that was done already.
+     * Starts allocating the next segment, unless that has been done.
      *
-     * @param bytesPerSync in the present segment, on average
+     * @param bytesPerSync the average in the current segment
      */
     void prepare(long bytesPerSync) {
         if (pending != null) return;
@@ -64,8 +67,8 @@ final class SegmentPreallocator {
     }
 
     /**
-     * The next segment. Makes it here if the background has not begun to, because that may be busy for long. Tries again here if
-     * the background has failed, because there may be space now.
+     * Returns the next segment. Allocates it inline if the background executor has not started to, because it may be
+     * busy for long. Also retries inline after a background failure, because there may be space now.
      */
     Spare take() throws IOException {
         var prepared = pending;
@@ -97,7 +100,7 @@ final class SegmentPreallocator {
         }
     }
 
-    /** Removes the segment that was made and not used. */
+    /** Deletes the unused spare segment. */
     void close() throws IOException {
         if (pending == null || pending.state() == Future.State.FAILED) return;
         var spare = take();
@@ -110,7 +113,7 @@ final class SegmentPreallocator {
             var file = disk.open(path);
             try {
                 if (!file.tryLock()) throw new IOException(path + " is locked by another process");
-                file.truncate(0); // a leftover may hold anything
+                file.truncate(0); // a leftover file may contain anything
                 if (withoutZeros && disk.usableBytes(directory) >= MIN_FREE_BYTES_FOR_SPARSE)
                     file.write(new ByteBuffer[] {ByteBuffer.allocate(1)}, segmentBytes - 1);
                 else file.preallocate(segmentBytes);

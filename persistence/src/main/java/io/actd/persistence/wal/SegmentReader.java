@@ -6,26 +6,27 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /**
- * Reads the records of one segment in order and checks everything that does not need their meaning: frame, structure,
- * checksum chain (spec FM-9 to FM-14).
+ * Reads the records of one segment in order, and validates everything that is independent of their meaning: framing,
+ * structure and the checksum chain (spec FM-9 to FM-14).
  *
- * <p>Every single flipped bit in or between records is found. In the last segment a record that a crash can have torn
- * (spec FM-33) ends the reading; {@link TornWriteDetector} says which those are. Anything else wrong is {@link CorruptWalException}.
+ * <p>Any single bit flip in or between records is detected. In the last segment, reading stops at a record that a crash
+ * may have torn (spec FM-33), as decided by {@link TornWriteDetector}. Any other error throws
+ * {@link CorruptWalException}.
  */
 final class SegmentReader {
     /** The result of reading at the current position. */
     sealed interface ReadResult {
         /**
-         * A good record.
+         * A valid record.
          *
          * @param data only valid until the next record is read; empty if there is no data field
          */
         record Valid(long offset, int type, ByteBuffer data) implements ReadResult {}
 
-        /** The records end here. */
+        /** There are no more records. */
         record End(long offset) implements ReadResult {}
 
-        /** A crash tore what starts here. */
+        /** A crash tore the record at this offset. */
         record Torn(long offset, String reason) implements ReadResult {}
     }
 
@@ -40,19 +41,21 @@ final class SegmentReader {
     private long restoredWord;
 
     /**
-     * @param crc checksum of the log so far, carried from segment to segment
-     * @param firstSegment the first that is left of the log: its head says what the checksum is
+     * Reads a segment from its start.
+     *
+     * @param crc the WAL's checksum so far, carried from segment to segment
+     * @param firstSegment true for the oldest remaining segment, whose header seeds the checksum
      */
     SegmentReader(Segment segment, Crc32c crc, boolean firstSegment, boolean lastSegment) throws IOException {
         this(segment.path(), new FileWindow(segment.file()), crc, firstSegment, lastSegment);
     }
 
     /**
-     * Reads on in the middle of a segment.
+     * Reads a segment from the middle.
      *
-     * @param sizeBytes read no further: behind it the log may be written at this moment
-     * @param offset where a record begins
-     * @param crc checksum of the log up to there
+     * @param sizeBytes where to stop, because the WAL may be written concurrently after it
+     * @param offset the start of a record
+     * @param crc the WAL's checksum up to {@code offset}
      */
     SegmentReader(Segment segment, long sizeBytes, long offset, Crc32c crc, boolean firstSegment) {
         this(segment.path(), new FileWindow(segment.file(), sizeBytes), crc, firstSegment, false);
@@ -79,7 +82,7 @@ final class SegmentReader {
         if (word == 0) return end();
         long length = word & 0x00FF_FFFF_FFFF_FFFFL;
         int padding = RecordFrame.padding(length);
-        // FM-9: of the top byte only this value goes with this length, and no crash tears inside the word
+        // FM-9: the length determines the top byte, and a crash never tears the word itself
         if (word >>> 56 != (padding == 0 ? 0 : 0x80 | padding)) {
             throw corruption("length word " + Long.toHexString(word) + " is malformed");
         }
@@ -87,7 +90,7 @@ final class SegmentReader {
         return length + padding > left ? beyondEnd(length, left) : record((int) length, padding);
     }
 
-    /** True if there is nothing but zeros from here to the end of the file. */
+    /** Returns true if there are only zeros from this offset to the end of the file. */
     boolean isZeroFrom(long from) throws IOException {
         return file.isZero(from, file.size());
     }
@@ -120,7 +123,7 @@ final class SegmentReader {
         else if (parser.crc() != crc.value()) throw corruption("checksum of the segments before does not match");
     }
 
-    /** True if the record's checksum is right; then the rolling checksum includes the record, else it is unchanged. */
+    /** Returns whether the record's checksum matches. The rolling checksum advances only if it does. */
     private boolean checksumMatches(byte[] bytes, int at) {
         int before = crc.value();
         crc.update(bytes, at + parser.dataFrom(), Math.max(parser.dataLength(), 0));
@@ -129,7 +132,7 @@ final class SegmentReader {
         return false;
     }
 
-    /** True if the checksum is wrong because a sector is missing, and not because a bit is flipped. */
+    /** Returns true if a lost sector, and not a bit flip, explains the checksum mismatch. */
     private boolean isChecksumTorn(int stored, byte[] bytes, int at) throws IOException {
         int length = Math.max(parser.dataLength(), 0);
         int before = crc.value();
@@ -145,7 +148,10 @@ final class SegmentReader {
                 && TornWriteDetector.isSectorLost(file, Math.max(sector, start()), sector + 1);
     }
 
-    /** The record claims to go on behind the end of the file: a crash kept it from growing, or the claim is false. */
+    /**
+     * Handles a record that extends past the end of the file: either a crash kept the file from growing, or the length
+     * is corrupt.
+     */
     private ReadResult beyondEnd(long length, long left) throws IOException {
         long start = start();
         int front = (int) Math.min(left, RecordParser.MAX_HEADER_BYTES);
@@ -156,8 +162,8 @@ final class SegmentReader {
     }
 
     /**
-     * A zero length word: nothing was written from here on, or its sector was not (spec FM-10). Then the rest of the sector is
-     * zero too; if it is not, the word is damaged.
+     * Handles a zero length word: nothing was written from here on, or its sector was lost (spec FM-10). In both cases
+     * the rest of the sector is zero too; otherwise the word is corrupt.
      */
     private ReadResult end() throws IOException {
         long sectorEnd = TornWriteDetector.nextSector(offset);
@@ -168,7 +174,10 @@ final class SegmentReader {
                 : tornOrCorrupt(!isFollowedByLaterBatch(length), "length word is zero, but a record follows");
     }
 
-    /** Length of a good record here whose length word one flipped bit can have made zero; 0 if there is none. */
+    /**
+     * Returns the length of a valid record here whose length word a single bit flip could have zeroed, or 0 if there is
+     * none.
+     */
     private int recordWithoutPadding(long start) throws IOException {
         int front = (int) Math.min(RecordParser.MAX_HEADER_BYTES, file.size() - start);
         int at = file.load(start, front);
@@ -183,10 +192,10 @@ final class SegmentReader {
     }
 
     /**
-     * A zero word in the last place of a sector, with its record whole behind it, may be the one lost sector of a torn batch or
-     * one flipped bit. A batch is written after the one before is durable: if more than one batch follows, this is no tear.
-     * Entries end with a hard state; so an entry behind that, or anything behind a mark, is of a later batch. (Hard states in
-     * front may be unsynced commit indexes.)
+     * A zero word at the very end of a sector, followed by its intact record, is either the lost sector of a torn batch
+     * or a bit flip. A batch is written only after the previous one is durable, so if a later batch follows, the write
+     * was not torn. A batch's entries end with a hard state, so any record after that, or after a snapshot record,
+     * belongs to a later batch. (Hard states before the entries may be unsynced commit indexes.)
      */
     private boolean isFollowedByLaterBatch(int length) throws IOException {
         var crcFromHere = new Crc32c();

@@ -12,11 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Encodes records behind one another into a segment and keeps the rolling checksum of the log (spec FM-12).
+ * Appends encoded records to a segment and maintains the WAL's rolling checksum (spec FM-12).
  *
- * <p>Records are gathered in a buffer that outlives segments; {@link #flush} hands it over in one write. A batch larger
- * than the buffer takes several, cut between sectors, so that a crash leaves no sector half written: {@link TornWriteDetector}
- * relies on that. Nothing here syncs. Every scalar is written, zero included (spec FM-3).
+ * <p>Records are collected in a buffer that is reused across segments, and {@link #flush} writes it in one call. A
+ * larger batch is split at sector boundaries, so that a crash leaves no sector half written, which
+ * {@link TornWriteDetector} relies on. This class never syncs. Every scalar is written, including zeros (spec FM-3).
  */
 final class SegmentWriter {
     private static final int BUFFER_BYTES = 1 << 20;
@@ -32,8 +32,10 @@ final class SegmentWriter {
     private long flushedBytes;
 
     /**
-     * @param positionBytes where the next record goes
-     * @param rollingCrc checksum of the log up to there
+     * Continues a segment.
+     *
+     * @param positionBytes the offset of the next record
+     * @param rollingCrc the WAL's checksum up to that offset
      */
     SegmentWriter(DiskFile file, long positionBytes, int rollingCrc) {
         this.file = file;
@@ -41,14 +43,14 @@ final class SegmentWriter {
         crc.startFrom(rollingCrc);
     }
 
-    /** Goes on at the start of another, empty file; what is buffered must have been flushed. */
+    /** Continues at the start of another, empty file. The buffer must have been flushed. */
     void moveTo(DiskFile next) {
         if (buffer.position() != 0) throw new IllegalStateException("unflushed bytes");
         file = next;
         flushedBytes = 0;
     }
 
-    /** Bytes of this segment, buffered ones included. */
+    /** Returns the size of this segment, including buffered bytes. */
     long positionBytes() {
         return flushedBytes + buffer.position();
     }
@@ -62,7 +64,7 @@ final class SegmentWriter {
         buffer.clear();
     }
 
-    /** Makes room: hands over everything but what is in an unfinished sector. */
+    /** Frees buffer space by writing all complete sectors. */
     private void spill() throws IOException {
         int end = buffer.position();
         int aligned = (int) (TornWriteDetector.sectorOf(flushedBytes + end) - flushedBytes);
@@ -73,7 +75,7 @@ final class SegmentWriter {
         buffer.compact();
     }
 
-    /** Head of a segment: the checksum so far (spec FM-13). */
+    /** Writes the checksum so far, the first record of a segment (spec FM-13). */
     void writeCrc() throws IOException {
         int value = crc.value();
         int length = 3 + varintBytes(value & 0xFFFFFFFFL);
@@ -125,7 +127,7 @@ final class SegmentWriter {
         writeRecord(type, 0, data);
     }
 
-    /** One record whose data is what was put into {@link #prefix}, then {@code rest}. */
+    /** Writes a record whose data is the content of {@link #prefix}, followed by {@code rest}. */
     private void writeRecord(int type, int prefixLength, byte[] rest) throws IOException {
         crc.update(prefixBytes, 0, prefixLength);
         crc.update(rest, 0, rest.length);

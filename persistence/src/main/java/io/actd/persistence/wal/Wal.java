@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write-ahead log of a member, in the on-disk format of etcd (spec formats.md §1).
+ * The write-ahead log of a member, in etcd's on-disk format (spec formats.md §1).
  *
- * <p>When {@link #append} returns, the batch is durable, unless all it said was a new commit index. After any failure the log
- * takes nothing more: what a failed sync left on disk is unknown, and trying again would hide that. To be used by one thread at a
- * time. While a log is open its files are locked; within this process no other code may open them.
+ * <p>When {@link #append} returns, the batch is durable, unless it only advanced the commit index. After any failure
+ * the WAL rejects further appends: the state on disk after a failed sync is unknown, and a retry would hide that. Use
+ * it from one thread at a time. The files of an open WAL are locked, and no other code in this process may open them.
  */
 public final class Wal implements AutoCloseable {
     private final Environment environment;
@@ -26,29 +26,29 @@ public final class Wal implements AutoCloseable {
     private final SegmentList segments;
     private final SegmentWriter writer;
     private @Nullable WalRecovery recovered;
-    /** [persistent] last one written. */
+    /** [persistent] the last one written. */
     private HardState hardState;
-    /** [persistent] where the log ends: of the last entry or, if that is later, the last mark. */
+    /** [persistent] the index of the last entry, or of the last snapshot if that is later. */
     private long lastIndex;
-    /** [persistent] index of the last mark: entries up to it may still be written, but are never read again. */
+    /** [persistent] the index of the last snapshot. Entries up to it may still be written, but are never read again. */
     private long snapshotIndex;
 
-    /** Size from which the last segment is cut. */
+    /** The size at which the last segment is rolled over. */
     private long segmentBytes;
 
-    /** Bytes written and syncs made since the last segment was begun or opened. */
+    /** The bytes written, and below the syncs made, since the last segment was created or opened. */
     private long writtenBytes;
 
     private long syncs;
 
     private boolean usable = true;
-    /** The part of the log that can be read at this moment. */
+    /** The part of the WAL that is currently readable. */
     private volatile Extent extent;
 
     /**
-     * The segments that are held, and where the last one ends.
+     * The locked segments, and the end of the last one.
      *
-     * @param segments at least one; any of them may be closed once it is held no more
+     * @param segments at least one; any of them may be closed once it is released
      */
     record Extent(List<Segment> segments, long endBytes) {}
 
@@ -73,7 +73,7 @@ public final class Wal implements AutoCloseable {
         return extent;
     }
 
-    /** True if the directory holds at least one segment (spec FM-26). */
+    /** Returns true if the directory has at least one segment (spec FM-26). */
     public static boolean exists(Disk disk, Path directory) {
         try {
             return disk.list(directory).stream().anyMatch(name -> name.endsWith(SegmentName.SUFFIX));
@@ -82,15 +82,16 @@ public final class Wal implements AutoCloseable {
         }
     }
 
-    /** Makes a new log that holds nothing, as {@link #create(Environment, Path, WalMetadata, WalOptions, WalBatch)}. */
+    /** Creates an empty WAL; see {@link #create(Environment, Path, WalMetadata, WalOptions, WalBatch)}. */
     public static Wal create(Environment environment, Path directory, WalMetadata metadata, WalOptions options) {
         return create(environment, directory, metadata, options, new WalBatch(List.of(), null, null, false));
     }
 
     /**
-     * Makes a new log, replacing a directory that holds none. It is built aside and appears complete or not at all (spec FM-26).
+     * Creates a WAL, replacing a directory that has no segments. It is built in a temporary directory and appears
+     * atomically (spec FM-26).
      *
-     * @param initial first content of the log, without a mark
+     * @param initial the first content, without a snapshot
      */
     public static Wal create(
             Environment environment, Path directory, WalMetadata metadata, WalOptions options, WalBatch initial) {
@@ -105,9 +106,9 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Opens an existing log and reads it. A torn end is cut off after a copy of the segment was made (spec FM-34).
+     * Opens and reads an existing WAL. A torn tail is truncated after the segment has been backed up (spec FM-34).
      *
-     * @throws CorruptWalException if it is damaged otherwise; nothing was changed then
+     * @throws CorruptWalException for any other corruption; nothing is modified in that case
      * @throws WalWriteException if it cannot be read, or is open elsewhere
      */
     public static Wal open(Environment environment, Path directory, WalOptions options) {
@@ -124,9 +125,10 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Reads a log without locking or changing it; a torn end is passed over. Not for a log this process has open.
+     * Reads a WAL without locking or modifying it, and ignores a torn tail. Must not be used on a WAL that this process
+     * has open.
      *
-     * @throws CorruptWalException as {@link #open}
+     * @throws CorruptWalException as in {@link #open}
      */
     public static WalRecovery read(Disk disk, Path directory) {
         try {
@@ -137,9 +139,9 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * The owner of the log, from its first records; {@link #open} checks the records behind them.
+     * Reads only the member and cluster ids from the first records; {@link #open} validates the rest.
      *
-     * @throws CorruptWalException if these can not be read
+     * @throws CorruptWalException if these records are invalid
      */
     public static WalMetadata readMetadata(Disk disk, Path directory) {
         try {
@@ -149,26 +151,27 @@ public final class Wal implements AutoCloseable {
         }
     }
 
+    /** Returns the member and cluster that this WAL belongs to. */
     public WalMetadata metadata() {
         return metadata;
     }
 
-    /** The content of the log when it was opened. */
+    /** Returns the content of the WAL at the time it was opened. */
     public WalRecovery recovered() {
         if (recovered == null) throw new IllegalStateException("the log has been replayed; open it again");
         return recovered;
     }
 
-    /** Gives the memory of {@link #recovered} back. */
+    /** Frees the memory of {@link #recovered}, which must not be called afterwards. */
     public void releaseRecovered() {
         recovered = null;
     }
 
     /**
-     * Writes the batch behind everything before and, if it owes a sync (spec FM-23), waits for it. A mark lets segments
-     * before it go.
+     * Appends a batch and syncs it if required (spec FM-23). A snapshot releases the segments before it.
      *
-     * @throws WalWriteException if the disk fails; this and every later call
+     * @throws WalWriteException if the disk fails
+     * @throws IllegalStateException if an earlier append failed, or the WAL is closed
      */
     public synchronized void append(WalBatch batch) {
         if (!usable) throw new IllegalStateException("the log in " + directory + " has failed or is closed");
@@ -187,7 +190,7 @@ public final class Wal implements AutoCloseable {
         usable = true;
     }
 
-    /** Makes the last commit index durable and unlocks the files. Closing twice is fine. */
+    /** Makes the last commit index durable and unlocks the files. Idempotent. */
     @Override
     public synchronized void close() {
         try {
@@ -211,7 +214,7 @@ public final class Wal implements AutoCloseable {
             lastIndex = Math.max(entry.index(), snapshotIndex);
             writer.writeEntry(entry);
         }
-        // A mark ahead of the log, and the hard state that commits it, count only together.
+        // A snapshot beyond the commit index takes effect only together with the hard state that commits it.
         boolean ahead = batch.snapshot() != null
                 && batch.entries().isEmpty()
                 && batch.snapshot().index() > hardState.commitIndex();
@@ -235,7 +238,7 @@ public final class Wal implements AutoCloseable {
         writer.writeSnapshot(snapshot);
     }
 
-    /** 0 if too little was written to tell. */
+    /** Returns 0 if too little was written for a meaningful average. */
     private long bytesPerSync() {
         return writtenBytes < segmentBytes / 8 ? 0 : writtenBytes / Math.max(1, syncs);
     }
@@ -258,7 +261,10 @@ public final class Wal implements AutoCloseable {
         segments.release(snapshot.index(), keepFromIndex);
     }
 
-    /** Goes on in a new segment (spec FM-25). It gets its name only after both it and the old one are durable. */
+    /**
+     * Continues in a new segment (spec FM-25), which gets its final name only after both it and the old one are
+     * durable.
+     */
     private void rollOver() throws IOException {
         var failpoints = environment.failpoints();
         var old = segments.tail();

@@ -11,41 +11,42 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads committed entries back from an open log while it is written. For one thread at a time, which blocks, and must not be the
- * thread of the log.
+ * Reads committed entries back from an open WAL while it is being written. Not thread-safe. It blocks, and must not run
+ * on the WAL's thread.
  *
- * <p>An entry counts only if no later record replaces it. That is known once a later hard state says that it is committed, or at
- * the end of the log: the reader is only asked for what is committed already.
+ * <p>An entry is valid only if no later record overwrites it. That is certain once a later hard state commits it, or at
+ * the end of the WAL, because callers request only committed entries.
  */
 public final class WalEntryReader {
     /**
-     * Entries behind {@code previous}, without gap.
+     * Consecutive entries that follow {@code previous}.
      *
-     * @param entries empty if the log no longer has the entries asked for
+     * @param entries empty if the WAL no longer has the requested entries
      */
     public record Result(EntryId previous, List<Entry> entries) {
         static final Result EMPTY = new Result(EntryId.ZERO, List.of());
     }
 
-    /** Where a record begins, with the checksum of the log before it. */
+    /** The start of a record, with the WAL's checksum before it. */
     private record Position(long segment, long offset, int crc) {}
 
-    /** How many positions of readers are remembered: more than there are members. */
+    /** The number of read positions to cache, which is more than there are members. */
     private static final int MAX_CACHED_POSITIONS = 16;
 
     private final Wal wal;
     private final Map<Long, Position> positions = new LinkedHashMap<>();
 
+    /** Creates a reader that shares the WAL's open files and needs no closing. */
     public WalEntryReader(Wal wal) {
         this.wal = wal;
     }
 
     /**
-     * Reads entries {@code from..to}, or as many of them as have {@code maxBytes}, but at least one.
+     * Reads the entries {@code from..to}, or as many as fit into {@code maxBytes}, but at least one.
      *
-     * @param to committed, and durable here
-     * @throws IOException if the disk fails, or the log lets go of the segment meanwhile
-     * @throws CorruptWalException if a record is not what was written
+     * @param to must be committed and durable on this member
+     * @throws IOException if the disk fails, or the WAL releases the segment meanwhile
+     * @throws CorruptWalException if a record is corrupt
      */
     public Result read(long from, long to, int maxBytes) throws IOException {
         var extent = wal.extent();
@@ -76,7 +77,7 @@ public final class WalEntryReader {
         return new Result(scan.ids.getFirst(), List.copyOf(scan.entries));
     }
 
-    /** The beginning of the last segment that began before that entry was last written. */
+    /** Returns the start of the last segment that was created before this entry was last written. */
     private static @Nullable Position startOf(Wal.Extent extent, long index) {
         Position start = null;
         for (var segment : extent.segments()) {
@@ -92,10 +93,10 @@ public final class WalEntryReader {
         private final long to;
         private final int maxBytes;
 
-        /** Ids of the entry before the first one wanted and of all behind it, as the log had them at this point. */
+        /** The ids of the entry before {@code from} and of all later ones, as of this point in the WAL. */
         private final ArrayList<EntryId> ids = new ArrayList<>();
 
-        /** The first of those wanted, with their places. */
+        /** A prefix of the requested entries; their positions are in the next list. */
         private final ArrayList<Entry> entries = new ArrayList<>();
 
         private final ArrayList<Position> positions = new ArrayList<>();
@@ -109,14 +110,14 @@ public final class WalEntryReader {
             this.maxBytes = maxBytes;
         }
 
-        /** Reads the segment; true if nothing behind it is needed. */
+        /** Returns true if no later segment needs to be read. */
         boolean scanSegment(Segment segment, SegmentReader reader, Crc32c crc) throws IOException {
             int before = crc.value();
             while (reader.next() instanceof Valid record) {
                 switch (record.type()) {
                     case RecordFrame.ENTRY -> {
                         var entry = RecordDecoder.entry(segment.path(), record);
-                        if (ids.isEmpty() && entry.index() >= from) return true; // a received store took their place
+                        if (ids.isEmpty() && entry.index() >= from) return true; // a received snapshot has replaced them
                         add(entry, new Position(segment.name().sequence(), record.offset(), before));
                     }
                     case RecordFrame.SNAPSHOT ->
@@ -163,7 +164,10 @@ public final class WalEntryReader {
             return at < ids.size() && ids.get(at).equals(id);
         }
 
-        /** §7: if the log does not have what a mark speaks of, a store of the leader was installed, and all before is void. */
+        /**
+         * §7: if the WAL lacks the snapshot's last entry, the snapshot came from the leader and discards all earlier
+         * entries.
+         */
         private void onSnapshot(EntryId onSnapshot) {
             if (onSnapshot.index() < from - 1 || has(onSnapshot)) return;
             ids.clear();
@@ -171,7 +175,7 @@ public final class WalEntryReader {
             if (onSnapshot.index() == from - 1) ids.add(onSnapshot);
         }
 
-        /** True if nothing can be added, unless some of it is replaced. */
+        /** Returns true if nothing more can be added, unless an entry is overwritten. */
         private boolean isComplete() {
             return !entries.isEmpty() && (entries.getLast().index() == to || ids.size() > entries.size() + 1);
         }

@@ -8,21 +8,22 @@ import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where {@link WalJournal}, which Pekko creates by its class name, finds the log of its actor system.
+ * Gives {@link WalJournal}, which Pekko instantiates by class name, access to the WAL of its actor system.
  *
- * <p>The process registers an open log before it starts the {@code WalWriter}, and closes it after the system has ended.
+ * <p>The process registers an open WAL before it starts the {@code WalWriter}, and closes it after the actor system has
+ * terminated.
  */
 public final class WalExtension implements Extension {
     private final AtomicReference<@Nullable Wal> wal = new AtomicReference<>();
 
     private WalExtension() {}
 
-    /** The one of this actor system, classic or typed. */
+    /** Returns the extension of a classic or typed actor system. */
     public static WalExtension get(ClassicActorSystemProvider system) {
         return Id.INSTANCE.get(system);
     }
 
-    /** Hands the log over: from now on only the journal uses it. */
+    /** Registers the WAL, once. From then on only the journal may write to it. */
     public void register(Wal open) {
         if (!wal.compareAndSet(null, open)) throw new IllegalStateException("a log is registered already");
     }

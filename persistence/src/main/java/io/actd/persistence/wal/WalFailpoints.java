@@ -2,7 +2,7 @@ package io.actd.persistence.wal;
 
 import java.util.List;
 
-/** The places in this package at which a test may let the process die; explained in {@code docs/design/failpoints.md}. */
+/** The failpoints of this package; see {@code docs/design/failpoints.md}. */
 public final class WalFailpoints {
     public static final String BEFORE_CREATE_RENAME = "wal-before-create-rename";
     public static final String AFTER_CREATE_RENAME = "wal-after-create-rename-before-dirsync";

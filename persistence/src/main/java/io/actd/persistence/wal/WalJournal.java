@@ -15,18 +15,18 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The log as a journal of Pekko Persistence: each event is a {@link WalBatch}, written by one {@link Wal#append}.
+ * Exposes the WAL as a Pekko Persistence journal. Each event is a {@link WalBatch}, written by one {@link Wal#append}.
  *
- * <p>It serves one persistence id, {@value #PERSISTENCE_ID}, and runs on a dispatcher of its own, where it waits for the disk; its
- * futures are complete when it returns them. Events are never serialized. Sequence numbers are not in the log: what is recovered
- * is replayed, once, as batches numbered from 1, and writes go on from there. Deleting does nothing, since marks release
- * segments. A batch that cannot be written or synced fails, which stops the persistent actor, and so does everything after it.
+ * <p>It serves one persistence id, {@value #PERSISTENCE_ID}, and blocks on a dedicated dispatcher, so its futures are
+ * already complete when it returns them. Events are never serialized. Sequence numbers are not stored: the recovered
+ * content is replayed once, as batches numbered from 1, and writes continue from there. Deletion is a no-op, because
+ * snapshots release segments. A failed write or sync stops the persistent actor, and every later write fails too.
  */
 public final class WalJournal extends AsyncWriteJournal {
     /** The only persistence id. */
     public static final String PERSISTENCE_ID = "wal";
 
-    /** Path of this plugin's settings. */
+    /** The configuration path of this plugin. */
     public static final String PLUGIN_ID = "actd.wal-journal";
 
     private static final int ENTRIES_PER_EVENT = 1000;
@@ -34,6 +34,7 @@ public final class WalJournal extends AsyncWriteJournal {
     private @Nullable List<WalBatch> toReplay;
     private long sequenceNr;
 
+    /** Called by Pekko, which passes the plugin's configuration. */
     public WalJournal(Config config) {}
 
     @Override

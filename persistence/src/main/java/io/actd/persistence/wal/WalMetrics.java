@@ -1,15 +1,15 @@
 package io.actd.persistence.wal;
 
-/** Receives the disk operations of the log, on the thread that makes them; must return at once. */
+/** Observes the disk operations of the WAL. Called on the WAL's thread, so it must not block. */
 public interface WalMetrics {
     WalMetrics NONE = new WalMetrics() {};
 
-    /** One sync of the tail segment that a batch waited for. */
+    /** Records the duration of a sync that a batch waited for. */
     default void recordFsync(long nanos) {}
 
-    /** One hand-over of a batch to the operating system. */
+    /** Records the duration of writing a batch to the operating system. */
     default void recordWrite(long nanos) {}
 
-    /** Bytes of that hand-over, frames included. */
+    /** Records the size of a written batch, including framing. */
     default void recordBytesWritten(long bytes) {}
 }

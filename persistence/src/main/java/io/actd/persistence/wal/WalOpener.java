@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads a log and, if it is to be written, makes its end ready for the next record. */
+/** Reads a WAL and, if it is opened for writing, prepares its tail for the next record. */
 final class WalOpener {
     private static final Logger LOG = LoggerFactory.getLogger(Wal.class);
     private static final int COPY_BYTES = 1 << 20;
 
     /**
-     * A log read to its end.
+     * A WAL that was read to its end.
      *
-     * @param segments open, in order; locked unless opened for reading
-     * @param endBytes end of the last good record in the last segment
-     * @param crc checksum of the log up to there
+     * @param segments open and locked, in order
+     * @param endBytes the end of the last valid record in the last segment
+     * @param crc the WAL's checksum up to that offset
      */
     record Opened(WalRecovery recovery, List<Segment> segments, long endBytes, int crc) {}
 
@@ -39,7 +39,7 @@ final class WalOpener {
         this.directory = directory;
     }
 
-    /** Names of the segments in order; other names are skipped (spec FM-7). */
+    /** Returns the segment names in order, and skips other files (spec FM-7). */
     static List<SegmentName> segmentNames(Disk disk, Path directory) throws IOException {
         return disk.list(directory).stream()
                 .map(SegmentName::parse)
@@ -47,7 +47,7 @@ final class WalOpener {
                 .toList();
     }
 
-    /** Reads the head of the first segment, and nothing behind it. */
+    /** Reads only the header of the first segment. */
     WalMetadata readMetadata() throws IOException {
         var name = segmentNames(disk, directory).getFirst();
         var path = directory.resolve(name.toString());
@@ -65,7 +65,7 @@ final class WalOpener {
         }
     }
 
-    /** Reads without changing anything; a torn end is left alone. */
+    /** Reads without modifying anything, and ignores a torn tail. */
     WalRecovery read() throws IOException {
         var segments = new ArrayList<Segment>();
         try {
@@ -77,7 +77,7 @@ final class WalOpener {
         }
     }
 
-    /** Reads, locks, cuts a torn end off, and leaves nothing but zeros behind the last record. */
+    /** Locks and reads the WAL, truncates a torn tail, and ensures that only zeros follow the last record. */
     Opened openForAppend(WalOptions options, Failpoints failpoints) throws IOException {
         var segments = new ArrayList<Segment>();
         boolean opened = false;
@@ -138,7 +138,10 @@ final class WalOpener {
         }
     }
 
-    /** Refuses a segment without a head: a segment gets its name after its head is durable, so no crash can cause that. */
+    /**
+     * Rejects a segment without a header. No crash can cause that, because a segment is renamed only after its header
+     * is durable.
+     */
     private void checkHeader(Path segment, long offset) {
         if (!replay.isHeaderComplete())
             throw new CorruptWalException(segment, offset, "the head of the segment is missing");
@@ -176,9 +179,9 @@ final class WalOpener {
     }
 
     /**
-     * After a sync that failed, the operating system may believe that records are on the disk which never got there, and no later
-     * sync would write them. So the records that were read are written once more, at their places. The segments before are
-     * durable: the last one got its name after them.
+     * After a failed sync, the page cache may hold records as clean that never reached the disk, and no later sync
+     * would write them. The records that were read are therefore rewritten in place. Earlier segments are durable,
+     * because the last one was renamed only after they were synced.
      */
     private static void rewrite(Segment tail, long endBytes) throws IOException {
         var bytes = ByteBuffer.allocate((int) Math.min(COPY_BYTES, endBytes));
@@ -190,8 +193,8 @@ final class WalOpener {
     }
 
     /**
-     * From now on everything that was read counts as durable. A process that was killed may have left it to the operating
-     * system alone: records it never synced, and a segment renamed in a directory it never synced (D16).
+     * Everything that was read is treated as durable from now on. A killed process may have left records that it never
+     * synced, or a segment whose rename it never synced (D16).
      */
     private void makeDurable(Segment tail) throws IOException {
         tail.file().sync();

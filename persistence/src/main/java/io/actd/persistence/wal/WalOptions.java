@@ -3,41 +3,47 @@ package io.actd.persistence.wal;
 import java.util.concurrent.Executor;
 
 /**
- * Settings of a log.
+ * The settings of a WAL.
  *
- * @param segmentBytes size from which a segment is cut (spec FM-8); the first one is shorter
- * @param maxWals segments kept on disk, needed or not; older ones are deleted once no longer needed; 0 keeps all
- * @param metrics told about writes and syncs
- * @param background where the next segment is made ready and old ones are deleted; {@code Runnable::run} does it inline
+ * @param segmentBytes the size at which a segment is rolled over (spec FM-8); the first segment is smaller
+ * @param maxWals the number of segments to keep on disk; older ones are deleted once they are no longer needed; 0 keeps
+ *     all
+ * @param metrics notified of writes and syncs
+ * @param background preallocates the next segment and deletes old ones; {@code Runnable::run} does both inline
  */
 public record WalOptions(long segmentBytes, int maxWals, WalMetrics metrics, Executor background) {
     public static final WalOptions DEFAULTS = new WalOptions(64_000_000, 5, WalMetrics.NONE, Runnable::run);
 
     private static final long FIRST_SEGMENT_BYTES = 8_000_000;
 
+    /** Throws {@link IllegalArgumentException} if {@code segmentBytes} is below 1024 or {@code maxWals} is negative. */
     public WalOptions {
         if (segmentBytes < 1024 || maxWals < 0) {
             throw new IllegalArgumentException("segmentBytes " + segmentBytes + ", maxWals " + maxWals);
         }
     }
 
-    /** Size of the first segment: a member starts sooner with a short one, and a small store takes less of the disk. */
+    /** The first segment is small, so that a member starts faster and a small store uses less disk space. */
     long firstSegmentBytes() {
         return Math.min(FIRST_SEGMENT_BYTES, segmentBytes);
     }
 
+    /** Returns a copy that rolls segments over at this size, at least 1024. */
     public WalOptions withSegmentBytes(long bytes) {
         return new WalOptions(bytes, maxWals, metrics, background);
     }
 
+    /** Returns a copy that keeps this many segments, or all for 0. */
     public WalOptions withMaxWals(int count) {
         return new WalOptions(segmentBytes, count, metrics, background);
     }
 
+    /** Returns a copy that reports writes and syncs to this listener. */
     public WalOptions withMetrics(WalMetrics listener) {
         return new WalOptions(segmentBytes, maxWals, listener, background);
     }
 
+    /** Returns a copy that preallocates and purges segments on this executor. */
     public WalOptions withBackground(Executor executor) {
         return new WalOptions(segmentBytes, maxWals, metrics, executor);
     }

@@ -7,25 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The content of a log.
+ * The recovered content of a WAL.
  *
- * @param metadata member and cluster that the log belongs to
- * @param hardState the last one saved, {@link HardState#ZERO} if none
- * @param snapshot the last snapshot mark whose index is committed (spec FM-29), {@link SnapshotMetadata#NONE} in a young log; its
- *     membership is empty in logs of etcd before 3.5
- * @param entries everything behind the mark, without gap; those replaced later are left out
+ * @param hardState the last one saved, or {@link HardState#ZERO}
+ * @param snapshot the last snapshot record whose index is committed (spec FM-29), or {@link SnapshotMetadata#NONE}; its
+ *     membership is empty in WALs of etcd before 3.5
+ * @param entries the consecutive entries after the snapshot, without those that were overwritten
  */
 public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMetadata snapshot, List<Entry> entries) {
+    /** Copies the list of entries. */
     public WalRecovery {
         entries = List.copyOf(entries);
     }
 
-    /** Index of the last entry, that of the mark if there is none behind it. */
+    /** Returns the index of the last entry, or of the snapshot if there is none. */
     public long lastIndex() {
         return snapshot.index() + entries.size();
     }
 
-    /** Term of the entry at {@code index}, which lies between the mark and the last entry, both included. */
+    /** Returns the term at an index between the snapshot and the last entry, inclusive. */
     public long termAt(long index) {
         return index == snapshot.index()
                 ? snapshot.term()
@@ -33,9 +33,9 @@ public record WalRecovery(WalMetadata metadata, HardState hardState, SnapshotMet
     }
 
     /**
-     * The same as batches to replay: mark and hard state first, then the entries.
+     * Converts the content to batches for replay: first the snapshot and hard state, then the entries.
      *
-     * @return empty for a log nothing was appended to
+     * @return an empty list if nothing was ever appended
      */
     List<WalBatch> asBatches(int maxEntries) {
         var batches = new ArrayList<WalBatch>();

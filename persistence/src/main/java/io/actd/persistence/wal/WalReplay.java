@@ -15,10 +15,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the state of a log out of its records, in one pass (spec FM-29, FM-31).
+ * Reconstructs the state of a WAL from its records in one pass (spec FM-29, FM-31).
  *
- * <p>A mark counts once a hard state says its index is committed; from then on entries up to it are forgotten, so memory
- * holds little more than the entries behind the last mark. A gap between entries only matters if no mark covers it.
+ * <p>A snapshot record takes effect once a hard state commits its index. The entries up to it are then dropped, so
+ * memory holds little more than the entries after the last snapshot. A gap between entries is an error only if no
+ * snapshot covers it.
  */
 final class WalReplay {
     private enum Expect {
@@ -43,7 +44,7 @@ final class WalReplay {
         expect = Expect.CRC;
     }
 
-    /** True once the head of the current segment has been seen. */
+    /** Returns true once the header of the current segment has been read. */
     boolean isHeaderComplete() {
         return expect == Expect.ANY;
     }
@@ -65,29 +66,29 @@ final class WalReplay {
         if (expected != Expect.ANY) expect = expected == Expect.CRC ? Expect.METADATA : Expect.ANY;
     }
 
-    /** The owner of the log; known once a head is complete. */
+    /** Returns the member and cluster ids, which are known once a header is complete. */
     WalMetadata metadata() {
         return Objects.requireNonNull(metadata);
     }
 
-    /** The content of the log, which ends at {@code offset} of the current segment. */
+    /** Returns the content of the WAL, which ends at {@code offset} of the current segment. */
     WalRecovery finish(long offset) {
         if (metadata == null) throw new CorruptWalException(path, offset, "no metadata");
         if (snapshot == null)
-            throw new CorruptWalException(path, offset, "no snapshot mark within the committed entries");
+            throw new CorruptWalException(path, offset, "no snapshot record within the committed entries");
         long firstIndex =
                 entries.isEmpty() ? snapshot.index() + 1 : entries.getFirst().index();
         if (firstIndex > snapshot.index() + 1) {
             if (gap != null) throw gap;
             throw new CorruptWalException(
-                    path, offset, "entries start at " + firstIndex + ", the last mark is at " + snapshot.index());
+                    path, offset, "entries start at " + firstIndex + ", the last snapshot is at " + snapshot.index());
         }
         var recovery = new WalRecovery(metadata, hardState, snapshot, entries);
         if (hardState.commitIndex() > recovery.lastIndex()) { // spec FM-35
             throw new CorruptWalException(
                     path,
                     offset,
-                    "commit index " + hardState.commitIndex() + " is behind the last entry " + recovery.lastIndex());
+                    "commit index " + hardState.commitIndex() + " is beyond the last entry " + recovery.lastIndex());
         }
         return recovery;
     }
@@ -111,7 +112,7 @@ final class WalReplay {
         var read = RecordDecoder.snapshot(path, record);
         var earlierTerm = snapshotTerms.putIfAbsent(read.index(), read.term());
         if (earlierTerm != null && earlierTerm != read.term())
-            throw corruption(record, "mark at index " + read.index() + " has another term than before");
+            throw corruption(record, "snapshot at index " + read.index() + " has another term than before");
         if (read.index() <= hardState.commitIndex()) adopt(read);
         else uncommittedSnapshots.add(read);
     }
@@ -122,7 +123,7 @@ final class WalReplay {
         int covered = 0;
         while (covered < entries.size() && entries.get(covered).index() <= committed.index()) covered++;
         var last = covered == 0 ? null : entries.get(covered - 1);
-        // §7: what follows is retained only if the log has the entry the mark speaks of.
+        // §7: later entries are retained only if the WAL has the snapshot's last entry.
         boolean otherEntry = last != null && last.index() == committed.index() && last.term() != committed.term();
         entries.subList(0, otherEntry ? entries.size() : covered).clear();
     }

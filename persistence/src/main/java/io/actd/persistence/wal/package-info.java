@@ -5,7 +5,7 @@
  *
  * <pre>
  *   WalWriter ── WalJournal ── Wal ─┬─ SegmentWriter ── Crc32c        append
- *                                   ├─ SegmentPreallocator                  the next segment, made ahead of time
+ *                                   ├─ SegmentPreallocator           the next segment
  *                                   ├─ SegmentList                   locks, release, purge
  *                                   └─ WalOpener ── SegmentReader ── TornWriteDetector
  *                                                └── WalReplay        recover

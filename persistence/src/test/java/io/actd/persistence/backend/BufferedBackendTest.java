@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class BufferedBackendTest {
     private static final List<Bucket> BUCKETS = List.of(Bucket.KEY, Bucket.LEASE, Bucket.META);
 
-    /** The rows of each bucket, in a plain map. */
+    /** The records of each bucket, in a plain map. */
     private static final class Model {
         final List<NavigableMap<byte[], byte[]>> buckets = new ArrayList<>();
 
@@ -89,7 +89,7 @@ final class BufferedBackendTest {
         }
     }
 
-    // Mostly growing, as revisions are, sometimes any.
+    // Mostly ascending, like revisions, and sometimes random.
     private static byte[] key(Random random, int step) {
         int number = random.nextInt(4) > 0 ? step : random.nextInt(300);
         return new byte[] {(byte) (number >> 8), (byte) number};

@@ -56,7 +56,7 @@ final class LevelDbBackendTest {
     void repeatedReopen_detectsTheEngineAndKeepsRecords() {
         var model = new TreeMap<String, String>();
         for (int round = 0; round < 6; round++) {
-            // Named at first, found out from then on.
+            // The engine is given the first time and detected afterwards.
             var requested = round == 0 ? Optional.of(engine) : Optional.<StorageEngine>empty();
             var backend = LevelDbBackend.open(directory.resolve("db"), Clock.system(), new SystemDisk(), requested);
             try (var records = backend.scan(Bucket.KEY, new byte[0], null)) {
@@ -141,7 +141,9 @@ final class LevelDbBackendTest {
         again.close();
     }
 
-    /** LevelDB syncs the tables it makes, and of its logs the last one only; a large one keeps the disk from others. */
+    /**
+     * LevelDB syncs its tables, but only the last of its logs. Syncing a large table would stall the disk for others.
+     */
     @Test
     void unsyncedWritesThenSyncedWrite_areFlushedToSmallTables() throws IOException {
         assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
@@ -247,7 +249,7 @@ final class LevelDbBackendTest {
         var cursor = backend.scan(Bucket.KEY, new byte[0], null);
         assertTrue(cursor.next());
         var closed = CompletableFuture.runAsync(backend::close);
-        // New uses are refused as soon as closing has begun; the open one goes on.
+        // New uses are rejected as soon as closing has begun, while the open cursor keeps working.
         while (!isRejected(backend)) LockSupport.parkNanos(1_000_000);
         assertFalse(closed.isDone());
         assertTrue(cursor.next());
@@ -276,7 +278,7 @@ final class LevelDbBackendTest {
         backend.close();
     }
 
-    /** LevelDB renames CURRENT and leaves it at that; here it does so on the disk that is asked for the sync. */
+    /** LevelDB renames CURRENT without a sync. The test repeats that rename on the simulated disk. */
     @Test
     void open_makesTheManifestRenameDurable() throws IOException { // faults D2
         for (int seed = 0; seed < 8; seed++) {
@@ -297,7 +299,7 @@ final class LevelDbBackendTest {
         }
     }
 
-    /** The simulated disk shows each sync of the directory by another name that becomes durable with it. */
+    /** Witness files on the simulated disk become durable only if the directory is synced. */
     @Test
     void syncedWriteToANewLog_makesItsNameDurable() throws IOException {
         var disk = new SimulatedDisk();
@@ -348,7 +350,7 @@ final class LevelDbBackendTest {
         assertTrue(tooLate.toString().contains("No space left on device"), tooLate::toString);
     }
 
-    /** LevelDB alone would open without the batch. */
+    /** LevelDB by itself would open and silently skip the batch. */
     @Test
     void bitFlipBeforeTheLastBatch_isRejected() throws IOException {
         assumeTrue(engine == StorageEngine.LEVELDB, "this is about its files");
@@ -400,7 +402,7 @@ final class LevelDbBackendTest {
         }
     }
 
-    /** Behind a head of seven bytes, of which two are the length. */
+    /** A record has a seven-byte header, two bytes of which are the length. */
     private static int endOfRecord(byte[] log, int start) {
         return start + 7 + Byte.toUnsignedInt(log[start + 4]) + (Byte.toUnsignedInt(log[start + 5]) << 8);
     }

@@ -45,7 +45,7 @@ final class SplitBackendTest {
         return BackendFactory.of(Optional.of(engine)).open(directory, environment);
     }
 
-    /** Puts a row of each number into both databases. */
+    /** Puts a record for each number into both databases. */
     private static WriteBatch puts(int... numbers) {
         var batch = new WriteBatch();
         for (int number : numbers) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Against files that etcd wrote (spec formats.md §4). */
+/** Reads files that etcd wrote (spec formats.md §4). */
 class BoltFileTest {
     @TempDir
     Path directory;
@@ -99,7 +99,7 @@ class BoltFileTest {
         }
     }
 
-    /** After random damage, reading gives the same rows, rows with other contents, or a refusal; never anything else. */
+    /** After random corruption, reading either succeeds or throws CorruptBoltFileException, and nothing else. */
     @Test
     void randomCorruption_throwsOnlyCorruptBoltFileException() throws IOException {
         var path = EtcdSnapshots.LARGE.copyTo(directory);
@@ -109,7 +109,7 @@ class BoltFileTest {
         for (int round = 0; round < 300; round++) {
             var corrupted = whole.clone();
             int page = random.nextInt(whole.length / 4096);
-            // Heads and tables of items are at the beginning.
+            // Page headers and element tables are at the start of a page.
             for (int i = 0; i < 4; i++) corrupted[page * 4096 + random.nextInt(200)] = (byte) random.nextInt();
             Files.write(path, corrupted);
             try (var file = BoltFile.open(path)) {
@@ -118,7 +118,7 @@ class BoltFileTest {
                 rejections++;
             }
         }
-        assertTrue(rejections > 150, "refused " + rejections);
+        assertTrue(rejections > 150, "rejected " + rejections);
     }
 
     @Test

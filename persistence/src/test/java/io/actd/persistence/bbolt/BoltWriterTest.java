@@ -91,7 +91,7 @@ class BoltWriterTest {
         assertReads(file(dryRun.pages(), buckets), buckets);
     }
 
-    /** No bucket takes more pages than announced, and for those of etcd's size it is not much less. */
+    /** No bucket needs more pages than estimated, and with etcd's key size the estimate is close. */
     @Test
     void maxPages_isNeverTooLow() throws IOException {
         var random = new Random(2);

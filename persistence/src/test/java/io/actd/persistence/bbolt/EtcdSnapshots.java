@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPInputStream;
 
-/** Snapshots of etcd 3.7.1, and what {@code etcdutl snapshot status} says of them. */
+/** Snapshots of etcd 3.7.1, with the hash and size that {@code etcdutl snapshot status} reports. */
 enum EtcdSnapshots {
     /** A handful of keys: buckets that are inline. */
     SMALL(105739744, 20480),
@@ -32,7 +32,7 @@ enum EtcdSnapshots {
         return copy;
     }
 
-    /** Over the names of all buckets and their rows (spec FM-74). */
+    /** Hashes the names and records of all buckets (spec FM-74). */
     static long hash(BoltFile file) throws IOException {
         var crc = new CRC32C();
         for (var bucket : file.buckets()) {

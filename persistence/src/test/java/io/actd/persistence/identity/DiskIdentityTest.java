@@ -77,7 +77,7 @@ class DiskIdentityTest {
         assertEquals(made, identity());
     }
 
-    /** The checksum covers the text, so another layout would make every existing file look damaged. */
+    /** The checksum covers the text, so a different layout would make every existing file look corrupt. */
     @Test
     void existingFiles_matchTheirChecksums() throws IOException {
         var file = Files.createDirectory(dir.resolve("member")).resolve("disk.json");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Readers beside a writer, flushes and compactions. Every write puts all keys, or deletes them all, so a read that mixes
- * two revisions shows.
+ * Readers run concurrently with a writer, flushes and compactions. Every write puts or deletes all keys, so a read that
+ * mixes two revisions is detected.
  */
 final class ConcurrentReadsTest {
     private static final int KEYS = 10;

@@ -10,12 +10,12 @@ import io.actd.persistence.testkit.MemoryBackend;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A compaction killed after each of its batches in turn; the rest is done after the restart (D11). */
+/** Crashes a compaction after each of its batches in turn, and resumes it after the restart (D11). */
 final class InterruptedCompactionTest {
     private static final int WRITES = 40;
     private static final int COMPACT_AT = 30;
 
-    /** The process dies here. */
+    /** Stands for a crash of the process. */
     private static final class SimulatedCrashException extends RuntimeException {}
 
     @Test
@@ -62,7 +62,7 @@ final class InterruptedCompactionTest {
         return member;
     }
 
-    /** False if the compaction ended before that. */
+    /** Returns false if the compaction finished before that many batches. */
     private static boolean crashAfter(int batches, RecoverableStore member) {
         int[] left = {batches};
         member.failpoints.arm("compaction-after-batch", name -> {

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The index beside a sorted map that keeps every revision. */
+/** Compares the index with a sorted map for each revision. */
 class KeyIndexTest {
     private static final int REVISIONS = 6_000;
     private static final int KEPT = 500;
 
     private final KeyIndex index = new KeyIndex(KeyNode.Leaf.EMPTY);
-    /** Create revisions of all pairs at each of the last revisions. */
+    /** The create revisions of all live keys, at each recent revision. */
     private final TreeMap<Long, TreeMap<String, Long>> model = new TreeMap<>();
 
     private static byte[] bytes(String key) {
@@ -38,7 +38,7 @@ class KeyIndexTest {
         int names = seed == 1 ? 300 : 20_000;
         var now = new TreeMap<String, Long>();
         for (long revision = 2; revision < REVISIONS; revision++) {
-            // Some keys come in order, as those of queues do, some in the opposite one.
+            // Some keys arrive in ascending order, like those of a queue, and some in descending order.
             var key =
                     switch (random.nextInt(4)) {
                         case 0 -> "q" + (1_000_000 + revision);

@@ -89,7 +89,7 @@ final class LargeWriteTest {
     void crashBeforeTheFlush_losesTheWholeDelete() {
         int hash = store.hashKv(0).hash();
         deleteAll();
-        // A compaction writes beside the buffer.
+        // A compaction writes past the buffer.
         var unrelated = new WriteBatch();
         unrelated.put(Bucket.META, new byte[] {1}, new byte[] {1});
         backend.writeThrough(unrelated);
@@ -97,7 +97,7 @@ final class LargeWriteTest {
         assertEquals(KEYS, store.keyCount());
         assertEquals(hash, store.hashKv(0).hash());
 
-        // The log may go on differently. No row of the lost write may come back.
+        // Replay may apply different commands. No record of the lost write may reappear.
         put("a");
         put("b");
         flush();

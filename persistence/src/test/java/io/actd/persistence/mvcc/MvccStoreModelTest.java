@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random commands, flushes, crashes and compactions; every read must say what the model says. */
+/** Runs random commands, flushes, crashes and compactions, and compares every read with the model. */
 final class MvccStoreModelTest {
     private static final long SEEDS = Long.getLong("actd.store.seeds", 150);
     private static final @Nullable Long ONE_SEED = Long.getLong("actd.store.seed");

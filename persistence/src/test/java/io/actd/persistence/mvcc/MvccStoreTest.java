@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** Single statements of the spec about the store. */
+/** Checks individual statements of the specification against the store. */
 final class MvccStoreTest {
     private final MemoryBackend delegate = new MemoryBackend();
     private final RecoverableStore member = new RecoverableStore(delegate, same -> {
@@ -116,7 +116,7 @@ final class MvccStoreTest {
 
     @Test
     void killedBeforeACompactionIsMarkedFinished_keepsTheRevision() {
-        // D11, spec R-9: everything is deleted, so no row is left to tell the revision.
+        // D11, spec R-9: everything is deleted, so no record is left from which to derive the revision.
         put("a", "1");
         delete("a");
         put("b", "1");

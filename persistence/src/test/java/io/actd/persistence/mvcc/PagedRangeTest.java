@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Reads that last, beside compactions. */
+/** Long-running reads during compactions. */
 final class PagedRangeTest {
     private static final KeyRange ALL = KeyRange.of(ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("l"));
 
@@ -68,7 +68,7 @@ final class PagedRangeTest {
             var rest = pages.next(Long.MAX_VALUE);
             assertEquals(9, rest.size());
             for (var kv : rest) assertEquals("old", kv.getValue().toStringUtf8());
-            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).error(), "new reads are refused meanwhile");
+            assertEquals(EtcdError.COMPACTED, store.range(ALL, 5, 0).error(), "new reads are rejected meanwhile");
             txn.close();
             assertFalse(run.step(100));
         }

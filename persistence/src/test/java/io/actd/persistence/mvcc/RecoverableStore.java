@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A store with the log of commands that made it, so that it can crash and apply again what was not flushed. */
+/** A store with its command log, so that it can crash and replay what was not flushed. */
 final class RecoverableStore {
     /** A write, or a compaction if {@code ops} is empty. */
     record Command(List<StoreModel.Op> ops, long compactAt) {}
@@ -33,7 +33,7 @@ final class RecoverableStore {
     MvccStore store;
     Map<ByteString, Long> leasedKeys = Map.of();
 
-    /** @param reopen makes an engine that lost what was not synced out of one in use */
+    /** {@code reopen} turns a backend in use into one that has lost its unsynced writes. */
     RecoverableStore(Backend delegate, UnaryOperator<Backend> reopen) {
         this.delegate = delegate;
         this.reopen = reopen;
@@ -86,7 +86,7 @@ final class RecoverableStore {
         endFlush();
     }
 
-    /** One step of physical compaction if one is due; tells of the run that ended with it. */
+    /** Runs one step of a pending compaction, and returns the run if this step finished it. */
     @Nullable
     CompactionRun compactSome(int records) {
         var run = store.compactionRun();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The store as the spec tells it, in the fewest words: a list of changes, searched from end to end. */
+/** A minimal model of the specified store: a list of changes that is searched linearly. */
 final class StoreModel {
     /** {@code kv} of a deletion holds the key alone. */
     record Change(long main, int sub, KeyValue kv, boolean deleted) {}
@@ -26,7 +26,7 @@ final class StoreModel {
     long revision = 1;
     long compacted = -1;
 
-    /** Pairs at a revision, by key. */
+    /** Returns the key-values at a revision, by key. */
     SortedMap<ByteString, KeyValue> at(long atRevision) {
         var keyValues = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
         for (var change : changes) {
@@ -46,7 +46,7 @@ final class StoreModel {
                 .toList();
     }
 
-    /** Carries out one write; its revision counts only if it changed something (spec R-2). */
+    /** Executes one write, which uses a revision only if it changes something (spec R-2). */
     void write(List<Op> ops) {
         long main = revision + 1;
         int sub = 0;

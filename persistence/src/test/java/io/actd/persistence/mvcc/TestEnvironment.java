@@ -7,7 +7,7 @@ import io.actd.persistence.environment.Failpoints;
 import java.lang.reflect.Proxy;
 import java.util.Random;
 
-/** An environment whose disk may not be touched: the store reaches files through its engine only. */
+/** An environment whose disk fails on any use, because the store must access files only through its backend. */
 final class TestEnvironment {
     private TestEnvironment() {}
 

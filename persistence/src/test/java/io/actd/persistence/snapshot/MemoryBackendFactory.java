@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Engines in memory, one a directory, that lose what is not synced when the machine loses power. */
+/** In-memory backends, one per directory, that lose their unsynced writes in a simulated power loss. */
 public final class MemoryBackendFactory implements BackendFactory {
     private final Map<Path, MemoryBackend> backends = new TreeMap<>();
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Rows that look like those of a store, and the slices of a copy of them. */
+/** Random stores, and the chunks of their snapshots. */
 final class SampleStores {
     static final long CLUSTER = 9;
 
@@ -25,7 +25,7 @@ final class SampleStores {
         return new SnapshotMetadata(index, term, Membership.of(Set.of(), Set.of()));
     }
 
-    /** An engine with random rows, applied up to that entry. */
+    /** Returns a backend with random records, applied up to the given entry. */
     static MemoryBackend random(long seed, long index, long term) {
         var random = new SplittableRandom(seed);
         var records = new WriteBatch();
@@ -60,7 +60,7 @@ final class SampleStores {
         return chunks;
     }
 
-    /** Every row as text, for comparing. */
+    /** Returns every record as text, for comparison. */
     static List<String> records(Backend backend) {
         var hex = HexFormat.of();
         var records = new ArrayList<String>();

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The receiver gets the store that was copied, or nothing. */
+/** The receiver gets exactly the sender's store, or no store. */
 class SnapshotCodecTest {
     private static final SnapshotMetadata METADATA = metadata(42, 3);
 

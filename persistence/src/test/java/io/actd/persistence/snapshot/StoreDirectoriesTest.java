@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A store is received and installed, and the power fails on the way: the next start finds the old store with the old log
- * or the new store with its mark.
+ * The power fails while a snapshot is received and installed. The next start finds either the old store with the old
+ * WAL, or the new store with its snapshot record.
  */
 class StoreDirectoriesTest {
     private static final Path WAL = Path.of("/data/member/wal");
@@ -70,7 +70,7 @@ class StoreDirectoriesTest {
         disk.createDirectories(SNAP);
         var leader = SampleStores.random(random.nextLong(), 100, 3);
         try (var wal = Wal.create(environment, WAL, new WalMetadata(1, CLUSTER), OPTIONS)) {
-            // Behind what is committed the log differs from the leader's, at times beyond its mark.
+            // After the commit index the log differs from the leader's, sometimes beyond the snapshot.
             wal.append(
                     new WalBatch(entries(2, 1, random.nextBoolean() ? 60 : 120), new HardState(2, 1, 50), null, true));
             fill(stores.open("db").backend(), 40, 2);
@@ -100,7 +100,7 @@ class StoreDirectoriesTest {
         }
     }
 
-    /** As the actors do it, in their order. */
+    /** Performs the same steps as the actors, in the same order. */
     private void install(Wal wal, Backend leader, SnapshotMetadata metadata) {
         try (var restorer = stores.newRestorer(CLUSTER, metadata)) {
             for (var chunk : SampleStores.chunks(leader, 300))
@@ -148,7 +148,7 @@ class StoreDirectoriesTest {
                 for (var chunk : SampleStores.chunks(leader, 300))
                     restorer.add(ByteBuffer.wrap(chunk.bytes()), chunk.last());
             }
-            // Then the log caught up by itself, and the store in use with it.
+            // The member then caught up through the log, and kept its current store.
             wal.append(new WalBatch(entries(3, 1, 200), new HardState(3, 1, 200), null, true));
             fill(stores.open("db").backend(), 180, 3);
             wal.append(new WalBatch(List.of(), null, metadata(150, 3), true));

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClusterTableTest {
-    /** A member that asks for its replacement and sees neither itself nor its successor would conclude that it was removed. */
+    /**
+     * A member that requests its replacement and sees neither itself nor its successor would conclude that it was
+     * removed.
+     */
     @Test
     void memberIsReplaced_readersAlwaysSeeOneOfTheTwo() {
         var table =

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Entries and rows about members, byte for byte. */
+/** Checks the encoding of conf changes and member records byte for byte. */
 class ConfChangesTest {
     private static final long BIG = Long.parseUnsignedLong("10608898954038455804");
     private static final Member N1 = Member.newBuilder()

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A member that goes on with a copy of another's store is that other's equal, whatever it had before (§7). */
+/** A member that installs a snapshot ends up equal to the sender, whatever its earlier state (§7). */
 class InstalledStoreTest {
     private static final Path SNAP = Path.of("/snap");
 
@@ -40,7 +40,9 @@ class InstalledStoreTest {
             new Environment(Clock.system(), new SimulatedDisk(), new SplittableRandom(1), new Failpoints());
     private final StoreDirectories stores = new StoreDirectories(new MemoryBackendFactory(), environment, SNAP);
 
-    /** The entries that a machine has applied, so that another machine can apply the same. */
+    /**
+     * A state machine that applies random commands and keeps its log, so that another one can apply the same entries.
+     */
     private static final class RandomLeader {
         final StateMachineFixture machine = new StateMachineFixture();
         final List<Entry> log = new ArrayList<>();
@@ -88,7 +90,7 @@ class InstalledStoreTest {
             log.add(new Entry(1, log.size() + 1, type, Payload.of(payload)));
         }
 
-        /** Another machine, fed the beginning of the same. */
+        /** Returns another state machine that has applied a prefix of this log. */
         StateMachine behind(Environment environment, int entries) {
             var backend = new BufferedBackend(new MemoryBackend(), environment.failpoints());
             var state =
@@ -122,7 +124,7 @@ class InstalledStoreTest {
             var behind = leader.behind(environment, mark / 3);
             try (var snapshot =
                     SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId(), 200)) {
-                leader.some(30); // goes on while it is copied
+                leader.some(30); // the leader continues during the transfer
                 var loaded = received(behind, snapshot);
                 assertEquals(mark, loaded.snapshotMetadata().index());
                 assertEquals(snapshot.metadata(), loaded.snapshotMetadata());
@@ -152,7 +154,7 @@ class InstalledStoreTest {
         for (long at = Math.max(1, one.store().compactedRevision()); at <= revision; at++) {
             var hash = hashKv(one, at);
             var otherHash = hashKv(other, at);
-            // A machine that carried a compaction out answers with the hash taken before it (spec FM-76).
+            // A state machine that ran the compaction returns the hash computed before it (spec FM-76).
             if (hash.getCompactRevision() == otherHash.getCompactRevision()) assertEquals(hash, otherHash);
             else assertEquals(one.store().compactedRevision(), at);
             var all = KeyRange.of(TestRequests.bytes("a"), TestRequests.OPEN_END);
@@ -176,7 +178,7 @@ class InstalledStoreTest {
         try (var snapshot = SnapshotEncoder.of(leader.machine.state(), StateMachineFixture.OPTIONS.clusterId())) {
             behind.install(received(behind, snapshot)).close();
         }
-        // A reader that holds the old store is told; one that asks the state machine never notices.
+        // A reader that holds the old store gets an exception; one that uses the state machine is unaffected.
         assertThrows(BackendClosedException.class, () -> old.history(1, old.revision(), key -> true, 10, 1000));
         assertEqualStates(leader.machine.state(), behind);
     }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The ranges that permissions cover together, compared with asking each permission for each key (spec A-16). */
+/** Compares the union of permissions with checking each permission for each key (spec A-16). */
 class KeyRangesTest {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
-    /** All keys of up to three letters, where a letter may also be the zero byte: it makes the next possible key. */
+    /** All keys of up to three characters, including the zero byte, which forms the successor of a key. */
     private static final List<ByteString> KEYS = keys();
 
     private static List<ByteString> keys() {

@@ -46,7 +46,7 @@ class MemberIdsTest {
         assertEquals("ef37ad9dc622a7c4", MemberIds.hex(MemberIds.cluster(ids)));
     }
 
-    @Test // OP-38: the time stands where the token stood, and the order of URLs does not matter
+    @Test // OP-38: the time replaces the token, and the order of URLs does not matter
     void addedMember_idDependsOnUrlsAndTime() {
         var urls = List.of("http://127.0.0.1:2", "http://127.0.0.1:1");
         assertEquals(MemberIds.initial(urls.reversed(), "1700000000"), MemberIds.added(urls, 1_700_000_000));

@@ -75,7 +75,7 @@ class PutAndDeleteTest {
     void ignoreValue_keepsTheValue() { // spec P-5
         var keep = put("a", "").setIgnoreValue(true);
         assertEquals(EtcdError.KEY_NOT_FOUND, errorOf(machine.apply(command().setPut(keep))));
-        assertEquals(1, machine.state().store().revision(), "O-4: a refused put has no revision");
+        assertEquals(1, machine.state().store().revision(), "O-4: a rejected put has no revision");
         machine.put("a", "1");
         machine.put(keep);
         assertEquals("1", keyValue("a").getValue().toStringUtf8());

@@ -13,7 +13,7 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import java.util.SplittableRandom;
 
-/** Commands a client could send, from a seed: few keys and leases, so that they meet. */
+/** Generates client commands from a seed. It uses few keys and leases, so that the commands interact. */
 final class RandomCommands {
     private static final int KEYS = 8;
     private static final int LEASES = 4;
@@ -32,7 +32,7 @@ final class RandomCommands {
         return random.nextInt(100) < percent;
     }
 
-    /** @param revision store revision now, so that revisions asked for are around it */
+    /** Returns a command whose revisions are close to the store's current {@code revision}. */
     InternalRaftRequest.Builder next(long revision) {
         var command = InternalRaftRequest.newBuilder();
         int dice = below(100);

@@ -31,8 +31,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The specification as plain as it can be written: a whole sorted map for each revision there ever was. Shares no code
- * with the product.
+ * The simplest implementation of the specification: a full sorted map for every revision. Shares no code with the real
+ * store.
  */
 final class ReferenceStore {
     private static final class RejectedException extends RuntimeException {
@@ -50,7 +50,7 @@ final class ReferenceStore {
     private long revision = 1;
     private long compacted = -1;
 
-    // The command under way.
+    // The state during the current command.
     private NavigableMap<ByteString, KeyValue> now = empty();
     private List<Event> events = new ArrayList<>();
 

@@ -19,7 +19,7 @@ import io.actd.protocol.api.TxnRequest;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Requests that are refused before they are proposed. */
+/** Requests that are rejected before they are proposed. */
 class RequestChecksTest {
     private static @Nullable EtcdError check(TxnRequest.Builder txn) {
         return RequestChecks.check(txn.build(), 128);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses that are read in parts. {@link StateMachineTest} compares those of writes with a model. */
+/** Responses that are read in chunks. {@link StateMachineTest} compares those of writes with a model. */
 class ResponseReaderTest {
     private static final String LARGE = "v".repeat(200_000);
 

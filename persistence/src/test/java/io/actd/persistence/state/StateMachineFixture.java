@@ -41,7 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A state machine on an engine in memory, with the log it is fed from. */
+/** A state machine on an in-memory backend, with its log. */
 final class StateMachineFixture implements AutoCloseable {
     static final StateMachine.Options OPTIONS = new StateMachine.Options(7, 9, 0, 2);
     static final ResponseHeaders HEADERS = revision -> ResponseHeader.newBuilder()
@@ -68,7 +68,7 @@ final class StateMachineFixture implements AutoCloseable {
         this.state = open();
     }
 
-    /** A disk that must not be used: everything stored goes through the engine. */
+    /** A disk that fails on any use, because everything must be stored through the backend. */
     private static Disk noDisk() {
         return (Disk) Proxy.newProxyInstance(
                 StateMachineFixture.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
@@ -102,7 +102,7 @@ final class StateMachineFixture implements AutoCloseable {
         return apply(Entry.Type.NORMAL, Command.of(command.build()));
     }
 
-    /** Reads a deferred response in parts of a few bytes, as the member whose client waits does with a large one. */
+    /** Reads a deferred response in chunks of a few bytes, as the client's member does with a large one. */
     private static ApplyResult withKeyValues(ApplyResult applied) {
         if (applied.deferred() == null) return applied;
         var outcome = applied.outcome() == null
@@ -119,7 +119,10 @@ final class StateMachineFixture implements AutoCloseable {
                 applied.op());
     }
 
-    /** Reads and closes. The parts must be the canonical encoding of the response, and as long as announced. */
+    /**
+     * Reads and closes the reader. The chunks must be the canonical encoding of the response, with the announced
+     * length.
+     */
     static Message inChunks(ResponseReader reader, long chunkBytes) {
         try (reader) {
             long sizeBytes = reader.prepare();
@@ -235,7 +238,7 @@ final class StateMachineFixture implements AutoCloseable {
         }
     }
 
-    /** Loses what was not flushed, opens again and applies the rest of the log; gives the answers of that. */
+    /** Loses the unflushed state, reopens, and replays the rest of the log. Returns the results of the replay. */
     List<ApplyResult> crash() {
         backend.crash();
         state = open();

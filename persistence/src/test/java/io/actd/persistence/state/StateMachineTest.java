@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The state machine as a whole: order, restarts, and any mix of commands against the naive store. */
+/** The state machine as a whole: ordering, restarts, and random commands compared with the reference store. */
 class StateMachineTest {
     private final StateMachineFixture machine = new StateMachineFixture();
 
@@ -167,7 +167,7 @@ class StateMachineTest {
                 int all = hash();
                 long revision = machine.state().store().revision();
                 var leases = machine.state().leases().all();
-                if (commands.below(2) == 0) machine.state().beginFlush(); // cut, but it never reaches the engine
+                if (commands.below(2) == 0) machine.state().beginFlush(); // a flush batch that never reaches the backend
                 var repeated = machine.crash();
                 var at = "seed " + seed + " step " + step;
                 var results = machine.results();

@@ -11,7 +11,7 @@ import io.actd.protocol.api.RequestOp;
 import io.actd.protocol.api.TxnRequest;
 import java.util.List;
 
-/** Short words for requests. */
+/** Shorthands for building requests. */
 final class TestRequests {
     static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 

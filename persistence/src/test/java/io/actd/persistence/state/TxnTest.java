@@ -188,11 +188,11 @@ class TxnTest {
                 txn(op(put("b", "1")), op(txn(op(put("c", "").setIgnoreValue(true))))));
         assertRejectedWithoutChange(
                 EtcdError.KEY_NOT_FOUND, txn(op(put("c", "1").setIgnoreLease(true))));
-        // As in a put alone, the lease is looked at first (seen with etcd 3.7.1).
+        // As in a single put, the lease is checked first (seen with etcd 3.7.1).
         assertRejectedWithoutChange(
                 EtcdError.LEASE_NOT_FOUND,
                 txn(op(put("c", "").setIgnoreValue(true).setLease(404))));
-        // The first operation that can not be done says why (seen with etcd 3.7.1).
+        // The first failing operation determines the error (seen with etcd 3.7.1).
         assertRejectedWithoutChange(
                 EtcdError.FUTURE_REVISION,
                 txn(op(get("a").setRevision(9)), op(put("c", "1").setLease(404))));
@@ -202,7 +202,7 @@ class TxnTest {
         assertRejectedWithoutChange(EtcdError.COMPACTED, txn(op(put("b", "1")), op(get("a").setRevision(2))));
     }
 
-    /** Members remove compacted rows at moments of their own; what a txn finds at a revision must not depend on that. */
+    /** Members delete compacted records at different times, which must not affect what a txn reads at a revision. */
     @Test
     void rangeAtARevision_doesNotDependOnPhysicalCompaction() { // spec TX-9, C-2; faults D6
         try (var slow = new StateMachineFixture()) {

@@ -53,7 +53,7 @@ class UpgradeTest {
         return ConfChanges.add(id, member.build(), maxLearners);
     }
 
-    /** Both machines give the same answers and hold the same state. */
+    /** Both state machines return the same result and have the same state. */
     private static void alike(
             StateMachineFixture one, StateMachineFixture other, Function<StateMachineFixture, ApplyResult> entry) {
         assertEquals(entry.apply(one).outcome(), entry.apply(other).outcome());
@@ -118,7 +118,7 @@ class UpgradeTest {
     @Test
     void confChangeOfALaterVersion_stopsTheMember() {
         var machine = machine(2, 1, ServerVersion.CURRENT);
-        // An unknown type would else be taken for the first one.
+        // An unknown type would otherwise be read as the first one.
         var later = ConfChange.newBuilder().setNodeId(5).setUnknownFields(LATER).build();
         var entry = Payload.of(later.toByteArray());
         assertThrows(IllegalStateException.class, () -> machine.apply(Entry.Type.CONF_CHANGE, entry));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The promises that both disks keep. */
+/** The guarantees that the real and the simulated disk share. */
 class DiskContractTest {
     enum Kind {
         SYSTEM,

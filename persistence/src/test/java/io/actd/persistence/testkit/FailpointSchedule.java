@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Arms the failpoints of a member's process that has this module on its class path (docs/design/failpoints.md). */
 public final class FailpointSchedule implements Failpoints.Schedule {
-    /** Thrown by a place armed with {@code throw}. */
+    /** Thrown by a failpoint armed with {@code throw}. */
     public static final class FailpointException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -22,7 +22,7 @@ public final class FailpointSchedule implements Failpoints.Schedule {
         }
     }
 
-    /** Thrown by a place armed with {@code break}: an error that no actor survives. */
+    /** Thrown by a failpoint armed with {@code break}: an error that no actor survives. */
     public static final class FailpointError extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -37,7 +37,7 @@ public final class FailpointSchedule implements Failpoints.Schedule {
     private static final Pattern TERM =
             Pattern.compile("([a-z0-9-]+)=(halt|throw|break|sleep)(?:\\((\\d+)\\))?(?:@(.+))?");
 
-    /** The environment variables with which {@code bin/actd} follows this schedule. */
+    /** Returns the environment variables that make {@code bin/actd} arm these failpoints. */
     public static Map<String, String> environment(String spec) {
         var classes =
                 FailpointSchedule.class.getProtectionDomain().getCodeSource().getLocation();

@@ -15,11 +15,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine without files, for tests and simulation. {@link #crash} drops what was not synced, as a machine that loses
- * power would.
+ * An in-memory backend for tests and the simulation. {@link #crash} drops the unsynced writes, as a power loss would.
  */
 public final class MemoryBackend implements Backend {
-    /** A row as of some write; older ones are kept while a view may still ask for them. Never compared. */
+    /** One version of a record. Older versions are kept while a view may still read them. Never compared. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Version(
             long sequence,
@@ -27,7 +26,7 @@ public final class MemoryBackend implements Backend {
             @Nullable Version older) {}
 
     private final Map<Bucket, ConcurrentSkipListMap<byte[], Version>> buckets = new EnumMap<>(Bucket.class);
-    // Rows as they were before writes that are not synced yet, newest first.
+    // The values that unsynced writes have replaced, newest first.
     private final Deque<WriteBatch.Mutation> undo = new ArrayDeque<>();
     private long sequence;
     private int openViews;
@@ -124,14 +123,14 @@ public final class MemoryBackend implements Backend {
         return value == null ? 0 : (long) key.length + value.length;
     }
 
-    /** Loses every write since the last synced one; usable afterwards as if it had been opened again. */
+    /** Loses every write since the last synced one, and reopens the backend. */
     public synchronized void crash() {
         sequence++;
         while (!undo.isEmpty()) set(undo.pop());
         closed = false;
     }
 
-    /** Takes back a {@link #close}, with everything that was written. */
+    /** Reopens a closed backend with everything that was written. */
     public synchronized void reopen() {
         closed = false;
     }
@@ -144,7 +143,7 @@ public final class MemoryBackend implements Backend {
     @Override
     public void reclaim(Bucket bucket, byte[] from, byte[] to) {}
 
-    /** Waits for cursors and views; the rows stay for {@link #crash}. */
+    /** Waits for cursors and views. The records are kept for {@link #crash}. */
     @Override
     public synchronized void close() {
         if (closed) return;

@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of a simulated disk, once as programs see it and once as it would be found after a power loss. */
+/** A directory of a simulated disk, both as processes see it and as it would be after a power loss. */
 final class SimulatedDirectory implements SimulatedNode {
-    /** {@code removed} goes and {@code added} becomes {@code node}, both at once. */
+    /** Atomically removes the name {@code removed} and binds {@code added} to {@code node}. */
     private record Rename(
             @Nullable String removed,
             @Nullable String added,
@@ -37,7 +37,7 @@ final class SimulatedDirectory implements SimulatedNode {
         return copy;
     }
 
-    /** As programs see it; not to be changed. */
+    /** The entries that processes see. Must not be modified. */
     Map<String, SimulatedNode> names() {
         return names;
     }

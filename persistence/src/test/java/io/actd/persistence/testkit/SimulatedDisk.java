@@ -13,17 +13,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that forgets like a real one: {@link #crash} keeps what was synced and an arbitrary part of what was
- * not, contents by sectors of 512 bytes and names by directory. Same calls and same random numbers, same outcome.
+ * An in-memory disk that loses data like a real one. {@link #crash} keeps what was synced and a random part of the
+ * rest: contents by 512-byte sector, and names by directory. The same calls and random numbers give the same outcome.
  *
- * <p>Names of one directory become durable in order, as a journaling file system does it, but only
- * {@link #syncDirectory} promises it; syncing a file says nothing about its name. Safe for use by several threads.
+ * <p>The names of one directory become durable in order, as on a journaling file system, but only
+ * {@link #syncDirectory} guarantees it. Syncing a file does not sync its name. Thread-safe.
  *
- * <p>Where time passes ({@link Time}), a sync that is not over has made nothing durable yet, and what its program does
- * after it comes to nothing if the process or the power ends before.
+ * <p>With simulated {@link Time}, a sync makes nothing durable until it completes. If the process exits or the power
+ * fails before that, everything that the process did after the sync is discarded.
  */
 public final class SimulatedDisk implements Disk {
-    /** The operations that a {@link Fault} may refuse. */
+    /** The operations that a {@link Fault} can fail. */
     public enum Operation {
         CREATE_DIRECTORY,
         LIST,
@@ -48,7 +48,10 @@ public final class SimulatedDisk implements Disk {
     /** One bit of a file, the lowest being 0. */
     public record Bit(Path file, long position, int bit) {}
 
-    /** The time of the programs that use the disk. A step of a program may run ahead of it, by the time that the step waits. */
+    /**
+     * The simulated time of the processes that use the disk. A step of a process runs ahead of it by the time that the
+     * step spends waiting.
+     */
     public interface Time {
         /** Time that stands still. */
         Time NONE = new Time() {
@@ -66,13 +69,13 @@ public final class SimulatedDisk implements Disk {
             public void waitForSync() {}
         };
 
-        /** Now, as the step that runs sees it. */
+        /** The current time as the running step sees it. */
         long nanos();
 
-        /** When the step that runs began: nothing will happen any more before that. */
+        /** The start of the running step. No further event can happen before it. */
         long stepNanos();
 
-        /** Lets as much time pass for the step that runs as a sync takes. */
+        /** Advances the running step by the duration of a sync. */
         void waitForSync();
     }
 
@@ -94,7 +97,7 @@ public final class SimulatedDisk implements Disk {
         this(Time.NONE);
     }
 
-    /** @param time of the programs that use the disk: changes become durable only when their sync is over */
+    /** Creates a disk on which changes become durable only when their sync completes in simulated time. */
     public SimulatedDisk(Time time) {
         this(time, new SimulatedDirectory(time));
     }
@@ -104,12 +107,12 @@ public final class SimulatedDisk implements Disk {
         this.root = root;
     }
 
-    /** Another disk with all that is on this one, durably; no process may have files open. */
+    /** Returns an independent disk on which all of this one's content is durable. No files may be open. */
     public synchronized SimulatedDisk copy() {
         return new SimulatedDisk(time, root.copy());
     }
 
-    /** From now on asked before each operation. */
+    /** Sets the fault that is consulted before each operation. */
     public synchronized void onEveryOperation(Fault newFault) {
         fault = newFault;
     }
@@ -119,43 +122,47 @@ public final class SimulatedDisk implements Disk {
         capacityBytes = bytes;
     }
 
-    /** How many writes were refused for want of space so far. */
+    /** Returns how many writes have failed for lack of space. */
     public synchronized long noSpaceErrors() {
         return noSpaceErrors;
     }
 
-    /** When a write was last refused for want of space. */
+    /** Returns when a write last failed for lack of space. */
     public synchronized long lastNoSpaceNanos() {
         return lastNoSpaceNanos;
     }
 
-    /** The size of all files together, as programs see it. */
+    /** Returns the total size of all files, as processes see it. */
     public synchronized long usedBytes() {
         return root.bytes();
     }
 
     /**
-     * Power loss: every open file is dead, locks are gone, unsynced content and names survive at random.
+     * Simulates a power loss: open files become invalid, locks are released, and unsynced content and names survive at
+     * random.
      *
-     * @return how many files and directories have lost something
+     * @return the number of files and directories that lost something
      */
     public synchronized int crash(RandomGenerator random) {
         crashes++;
         return root.crash(random);
     }
 
-    /** The process ended and the machine did not: every open file is dead, locks are gone, all that was written stays. */
+    /**
+     * Simulates a process exit without a power loss: open files become invalid, locks are released, and all writes are
+     * kept.
+     */
     public synchronized void closeAll() {
         crashes++;
         root.onProcessExit();
     }
 
-    /** Turns one bit of a file over, durably. */
+    /** Durably flips one bit of a file. */
     public synchronized void flipBit(Path file, long position, int bit) throws IOException {
         fileAt(file).flipBit(position, bit);
     }
 
-    /** A bit of a file that is not empty, mostly of bytes that are not zero; null if all files are empty. */
+    /** Picks a random bit of a non-empty file, preferring non-zero bytes. Returns null if all files are empty. */
     public synchronized @Nullable Bit randomBit(RandomGenerator random) {
         Map<Path, SimulatedFile> files = new TreeMap<>();
         root.collectFiles(Path.of("/"), files);
@@ -171,7 +178,7 @@ public final class SimulatedDisk implements Disk {
         return new Bit(file.getKey(), position, random.nextInt(Byte.SIZE));
     }
 
-    /** The byte of a file that has this bit; empty if the file is gone or ends before. */
+    /** Returns the byte that contains this bit, or empty if the file is missing or too short. */
     public synchronized OptionalInt byteOf(Bit bit) {
         return find(bit.file()) instanceof SimulatedFile file && bit.position() < file.size()
                 ? OptionalInt.of(file.byteAt(bit.position()))

@@ -109,7 +109,7 @@ class SimulatedDiskTest {
         }
     }
 
-    /** Time of a program whose step runs ahead of it by ten at each sync. */
+    /** Simulated time in which each sync takes ten nanoseconds. */
     private static final class Steps implements SimulatedDisk.Time {
         long step;
         long ahead;

@@ -8,10 +8,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of a simulated disk, once as programs see it and once as it would be found after a power loss.
+ * A file of a simulated disk, both as processes see it and as it would be after a power loss.
  *
- * <p>What happened since the last sync is kept in order, so that a crash can give each sector any of the contents it had
- * since then: that is how a page cache tears.
+ * <p>The changes since the last sync are kept in order, so that a crash can leave each sector with any content it has
+ * had since then, as a page cache does.
  */
 final class SimulatedFile implements SimulatedNode {
     private static final int SECTOR_BYTES = 512;
@@ -88,7 +88,7 @@ final class SimulatedFile implements SimulatedNode {
         unsynced.takeDurable().forEach(change -> change.applyTo(durable));
     }
 
-    /** The sync failed: the cache now calls the pages clean, so no later sync will write them either. */
+    /** After a failed sync the page cache marks the pages as clean, so no later sync writes them either. */
     void forgetUnsynced() {
         unsynced.forget();
     }
@@ -122,7 +122,7 @@ final class SimulatedFile implements SimulatedNode {
         return all;
     }
 
-    /** Keeps what was synced and, of the rest, nothing, everything or a random part. False if nothing is lost by it. */
+    /** Keeps what was synced, and none, all or a random part of the rest. Returns whether anything was lost. */
     boolean crash(RandomGenerator random) {
         onProcessExit();
         var all = withAllChanges();
@@ -137,7 +137,7 @@ final class SimulatedFile implements SimulatedNode {
         return !durable.contentEquals(all);
     }
 
-    /** Each sector, and the size, stops somewhere in the sequence of changes; the page cache promises no more. */
+    /** Each sector, and the size, stops at some point in the sequence of changes. The page cache guarantees no more. */
     private void replayTorn(List<Change> changes, RandomGenerator random) {
         int sizeStops = random.nextInt(changes.size() + 1);
         Map<Long, Integer> stops = new HashMap<>();

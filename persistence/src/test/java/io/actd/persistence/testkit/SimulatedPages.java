@@ -51,7 +51,7 @@ final class SimulatedPages {
         return orZeros(page(position))[(int) (position % PAGE_BYTES)];
     }
 
-    /** Puts a part of these bytes there, whatever the size is. */
+    /** Copies bytes to a position without changing the size. */
     void put(long position, byte[] bytes, int from, int length) {
         int done = 0;
         while (done < length) {
@@ -67,7 +67,7 @@ final class SimulatedPages {
         size = Math.max(size, minSize);
     }
 
-    /** Cuts the file to this size, or fills it up with zeros. */
+    /** Truncates the file to this size, or extends it with zeros. */
     void resize(long newSize) {
         size = newSize;
         zeroPastEnd();

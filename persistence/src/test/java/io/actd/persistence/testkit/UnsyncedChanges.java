@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The changes of one simulated file, or of the names in one directory, that may still be lost, in order.
+ * The changes to one simulated file or directory that may still be lost, in order.
  *
- * <p>Programs see a change at once. It counts as done at the time its program sees then, and as durable when a sync that began
- * later is over: a program that waits for a sync has done the rest of its step although the time for that has not come yet. If
- * the end comes first, the rest was not done.
+ * <p>Processes see a change immediately. It is timestamped with the time that its process sees, and becomes durable
+ * when a later sync completes. A process that waits for a sync executes the rest of its step ahead of the simulated
+ * time. If it exits before that time, those changes never happened.
  */
 final class UnsyncedChanges<C> {
     private record TimedChange<C>(long nanos, C change) {}
@@ -27,14 +27,14 @@ final class UnsyncedChanges<C> {
         done.add(new TimedChange<>(time.nanos(), change));
     }
 
-    /** Waits as long as a sync takes; then all so far is durable. */
+    /** Waits for the duration of a sync, after which all changes so far are durable. */
     void sync() {
         long begun = time.nanos();
         time.waitForSync();
         syncs.add(new Sync(begun, time.nanos()));
     }
 
-    /** All so far is durable now. */
+    /** Makes all changes so far durable immediately. */
     void syncAtOnce() {
         syncs.add(new Sync(time.nanos(), time.nanos()));
     }
@@ -45,24 +45,24 @@ final class UnsyncedChanges<C> {
         done.removeIf(change -> change.nanos > synced);
     }
 
-    /** Hands out what has become durable, and nothing can change that any more. */
+    /** Removes and returns the changes that are irrevocably durable. */
     List<C> takeDurable() {
         return takeDurableAt(time.stepNanos());
     }
 
-    /** Hands out what is durable at the end of the process or the power; no other sync will be over. */
+    /** Removes and returns the changes that are durable at a process exit or power loss. No other sync completes. */
     List<C> takeDurableAtExit() {
         var takeDurable = takeDurableAt(time.nanos());
         syncs.clear();
         return takeDurable;
     }
 
-    /** After {@link #takeDurableAtExit}: drops what is not done yet. False if there is nothing such. */
+    /** After {@link #takeDurableAtExit}, drops the changes with a future timestamp. Returns whether there were any. */
     boolean dropFutureChanges() {
         return done.removeIf(change -> change.nanos > time.nanos());
     }
 
-    /** The content that is left, in order. */
+    /** Returns the remaining changes, in order. */
     List<C> changes() {
         return done.stream().map(TimedChange::change).toList();
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real etcd and we read each other's logs. Skipped where there is no etcd. */
+/** etcd and actd read each other's WALs. Skipped if etcd is not installed. */
 @Timeout(60)
 class EtcdLogTest {
     @TempDir

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A torn end is cut; every other damage is reported with its place (scenarios D12, D15). */
+/** A torn tail is truncated, and all other corruption is reported with its location (scenarios D12, D15). */
 class WalCorruptionTest {
     private final WalFixture fixture = new WalFixture();
     private final Path first = fixture.segment(0, 0);
@@ -174,7 +174,7 @@ class WalCorruptionTest {
         }
         fixture.disk.delete(first);
         var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertTrue(failure.reason().contains("mark"), failure.reason());
+        assertTrue(failure.reason().contains("no snapshot record"), failure.reason());
     }
 
     @Test
@@ -183,7 +183,7 @@ class WalCorruptionTest {
             wal.append(batch(new HardState(1, 7, 100), entries(1, 1, 57, 3)));
         }
         var failure = assertThrows(CorruptWalException.class, () -> fixture.open(SMALL));
-        assertEquals("commit index 100 is behind the last entry 57", failure.reason());
+        assertEquals("commit index 100 is beyond the last entry 57", failure.reason());
     }
 
     @Test
@@ -223,7 +223,7 @@ class WalCorruptionTest {
             writer.writeSnapshot(new SnapshotMetadata(1, 2, Membership.EMPTY));
         });
         assertEquals(
-                "mark at index 1 has another term than before",
+                "snapshot at index 1 has another term than before",
                 assertThrows(CorruptWalException.class, () -> fixture.open(SMALL))
                         .reason());
     }
@@ -289,7 +289,7 @@ class WalCorruptionTest {
         void writeTo(SegmentWriter writer) throws IOException;
     }
 
-    /** A log of one segment with these records behind its head. */
+    /** Writes a WAL of one segment with these records after its header. */
     private void raw(Records records) throws IOException {
         fixture.disk.delete(DIRECTORY);
         fixture.disk.createDirectories(DIRECTORY);

@@ -20,15 +20,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Power fails at each failpoint and the disk forgets at random, or only the process is killed and forgets nothing yet:
- * what was acknowledged or found is there, and of the batch that was being written a front part or nothing (scenarios D2,
+ * At each failpoint, either the power fails and unsynced data is lost at random, or only the process is killed.
+ * Everything that was acknowledged or recovered must survive, along with a prefix of the batch in flight (scenarios D2,
  * D12, D16, D17).
  */
 class WalCrashTest {
     private static final int SEEDS = Integer.getInteger("actd.seeds", 60);
     private static final WalOptions OPTIONS =
             WalOptions.DEFAULTS.withSegmentBytes(4096).withMaxWals(3);
-    /** Parts of the names of failpoints that each opening passes once at most. */
+    /** Substrings of the failpoints that are hit at most once per open. */
     private static final List<String> ONCE_PER_OPEN = List.of("create", "repair", "again");
 
     static List<String> failpoints() {
@@ -50,7 +50,7 @@ class WalCrashTest {
         assertTrue(reached > 0, failpoint + " was never reached");
     }
 
-    /** One member with many lives. */
+    /** One member that restarts repeatedly. */
     private static final class Scenario {
         private final WalFixture fixture = new WalFixture();
         private final SplittableRandom random;
@@ -80,8 +80,8 @@ class WalCrashTest {
                     crashes++;
                 }
                 fixture.failpoints.disarm(failpoint);
-                // The next process finds records that a killed process wrote but
-                // never synced, and they count from then on.
+                // The next process recovers records that a killed one wrote but never synced, and must keep them from
+                // then on.
                 if (random.nextBoolean()) fixture.disk.crash(random);
                 else fixture.disk.closeAll();
             }
@@ -107,7 +107,7 @@ class WalCrashTest {
             }
             pending = nextBatch();
             fixture.failpoints.arm(WalFailpoints.AFTER_WRITE, name -> {
-                throw new FailpointException(name); // die with a batch in the air, so that there is something to tear
+                throw new FailpointException(name); // crash with a batch in flight, so that there is something to tear
             });
             try {
                 wal.append(pending);
@@ -147,7 +147,7 @@ class WalCrashTest {
                     .term();
         }
 
-        /** The mark of a store received from a leader of a later term: the log has another entry there, or none. */
+        /** A snapshot from the leader of a later term: the WAL has a different entry at its index, or none. */
         private WalBatch received(long term) {
             long index = hardState.commitIndex() + 1 + random.nextInt(8);
             var snapshot = new SnapshotMetadata(index, term, Membership.of(Set.of(7L), Set.of()));
@@ -192,12 +192,12 @@ class WalCrashTest {
             return true;
         }
 
-        /** Compares with every state the log may be in, and goes on from the one it is in. */
+        /** Compares the recovery with every state that the WAL may be in, and continues from the matching one. */
         private void check(WalRecovery found) {
             var attempted = pending == null ? batch(null) : pending;
             boolean snapshotMoved = !found.snapshot().equals(snapshot);
             assertTrue(
-                    !snapshotMoved || found.snapshot().equals(attempted.snapshot()), () -> "mark " + found.snapshot());
+                    !snapshotMoved || found.snapshot().equals(attempted.snapshot()), () -> "snapshot " + found.snapshot());
             boolean newState = found.hardState().equals(attempted.hardState());
             assertTrue(
                     newState
@@ -205,7 +205,7 @@ class WalCrashTest {
                                     && found.hardState().votedFor() == hardState.votedFor()
                                     && found.hardState().commitIndex() <= hardState.commitIndex()),
                     () -> "hard state " + found.hardState() + ", acknowledged " + hardState);
-            if (isReceived(attempted)) assertTrue(snapshotMoved == newState, "mark and hard state count together");
+            if (isReceived(attempted)) assertTrue(snapshotMoved == newState, "snapshot and hard state take effect together");
             for (int count = attempted.entries().size(); count >= 0; count--) {
                 var possible = isReceived(attempted) && snapshotMoved
                         ? List.<Entry>of()

@@ -61,7 +61,7 @@ class WalEntryReaderTest {
             wal.append(batch(committed(1, 2), entries(1, 1, 6, 10)));
             wal.append(batch(committed(2, 2), entries(2, 4, 5, 10)));
             wal.append(batch(committed(2, 5), entries(2, 6, 6, 10)));
-            var found = new WalEntryReader(wal).read(3, 5, 100); // room for two of them
+            var found = new WalEntryReader(wal).read(3, 5, 100); // fits two of them
             assertEquals(texts(List.of(entry(1, 3, 10))), texts(found.entries().subList(0, 1)));
             assertTrue(found.entries().stream().allMatch(e -> e.term() == (e.index() < 4 ? 1 : 2)));
             assertEquals(
@@ -98,7 +98,7 @@ class WalEntryReaderTest {
         }
     }
 
-    /** Leaders come and go, suffixes are replaced, stores are installed: what is committed is read as it was written last. */
+    /** With leader changes and overwritten suffixes, committed entries are read as they were last written. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
     void randomHistory_matchesTheModel(int seed) throws IOException {

@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** A log on a simulated disk, and short names for what is written into it. */
+/** A WAL on a simulated disk, and shorthands for its content. */
 final class WalFixture {
     static final Path DIRECTORY = Path.of("/data/member/wal");
     static final WalMetadata METADATA = new WalMetadata(0x933a6163ed79adfcL, 0x156c5310fedaaf52L);
@@ -43,7 +43,7 @@ final class WalFixture {
         return Wal.open(environment, DIRECTORY, options);
     }
 
-    /** The log as a process that starts now would find it. */
+    /** Returns what a process that starts now would recover. */
     WalRecovery reopened(WalOptions options) {
         try (var wal = open(options)) {
             return wal.recovered();

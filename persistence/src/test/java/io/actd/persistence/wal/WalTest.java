@@ -99,7 +99,7 @@ class WalTest {
                 texts(fixture.reopened(SMALL).entries()));
     }
 
-    // §7: what follows is retained only if the log has the entry the mark speaks of.
+    // §7: later entries are retained only if the WAL has the snapshot's last entry.
     @Test
     void receivedSnapshot_discardsAConflictingLog() {
         try (var wal = fixture.create(SMALL)) {
@@ -126,7 +126,7 @@ class WalTest {
         try (var wal = fixture.create(SMALL)) {
             wal.append(batch(new HardState(2, 7, 2), entries(2, 1, 4, 3)));
             wal.append(received(20, 3));
-            wal.append(batch(null, entries(3, 5, 7, 3))); // on their way when the store was installed
+            wal.append(batch(null, entries(3, 5, 7, 3))); // in flight when the snapshot was installed
             wal.append(batch(null, entries(3, 21, 22, 3)));
         }
         var recovery = fixture.reopened(SMALL);
@@ -278,7 +278,7 @@ class WalTest {
         });
         assertThrows(WalWriteException.class, () -> wal.append(batch(new HardState(1, 7, 0), entry(1, 1, "read"))));
         fixture.disk.onEveryOperation((operation, path) -> {});
-        wal.close(); // the process ends, the page cache stays
+        wal.close(); // the process exits, but the page cache survives
         var read = texts(List.of(entry(1, 1, "read")));
         assertEquals(read, texts(fixture.reopened(SMALL).entries()));
         fixture.disk.crash(new SplittableRandom(1));
