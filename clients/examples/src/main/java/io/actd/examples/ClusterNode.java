@@ -23,7 +23,7 @@ public final class ClusterNode {
 
     private ClusterNode() {}
 
-    /** Takes the store's URLs. */
+    /** Starts the node. The argument is the store's comma-separated client URLs. */
     public static void main(String[] args) {
         var endpoints = ConfigFactory.parseMap(Map.of("actd.endpoints", List.of(args[0].split(","))));
         var config = endpoints.withFallback(ConfigFactory.load("cluster-node"));

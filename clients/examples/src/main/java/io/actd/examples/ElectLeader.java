@@ -7,23 +7,23 @@ import io.actd.client.recipes.LeaderSelector;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** Elects a leader among all running copies of this program. Only the leader writes the report. */
+/** Elects a leader among all running instances of this application. Only the leader writes the report. */
 public final class ElectLeader {
     private ElectLeader() {}
 
-    /** Takes the store's URLs and a name for this program. */
+    /** Runs one instance. The arguments are the store's comma-separated client URLs and the instance's name. */
     public static void main(String[] args) throws InterruptedException {
         var done = new CountDownLatch(1);
         try (var store = Store.connect(args[0]);
                 var election =
                         new LeaderSelector(store, "report/leader", args[1], Duration.ofSeconds(10), leadership -> {
-                            // If this program is paused for long, another one leads, and this one does not know it.
-                            // Then the condition fails, and the store does not write.
+                            // During a long pause another instance may become leader without this one noticing. The
+                            // condition then fails, and nothing is written.
                             boolean written = store.when(leadership.stillHeld())
                                     .then(put("report/text", "written by " + args[1]))
                                     .commit()
                                     .succeeded();
-                            System.out.println(args[1] + (written ? " wrote the report" : " leads no longer"));
+                            System.out.println(args[1] + (written ? " wrote the report" : " is no longer the leader"));
                             done.countDown();
                         })) {
             done.await();

@@ -4,11 +4,11 @@ import io.actd.client.Store;
 import io.actd.client.recipes.LiveConfiguration;
 import java.util.concurrent.CountDownLatch;
 
-/** A setting that changes while the program runs. {@code etcdctl put config/shop/limit 0} ends it. */
+/** Follows a setting that changes at run time. {@code etcdctl put config/shop/limit 0} makes it exit. */
 public final class LiveSettings {
     private LiveSettings() {}
 
-    /** Takes the store's URLs. */
+    /** Runs the example. The argument is the store's comma-separated client URLs. */
     public static void main(String[] args) throws InterruptedException {
         try (var store = Store.connect(args[0]);
                 var config = new LiveConfiguration(store, "config/shop/")) {

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs each example as a process, as its readers do. */
+/** Runs each example as a process, as a user would. */
 @ActdTest
 class ExamplesIT {
     private final List<Program> programs = new ArrayList<>();

@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Maven projects without a parent, outside this build. Their local repository holds this build's artifacts as {@code mvn install}
- * would leave them, and symbolic links to the rest of the user's repository: the user's gets nothing of actd, and nothing is
- * downloaded twice.
+ * Standalone Maven projects outside this build. Their local repository holds this build's artifacts as {@code mvn
+ * install} would leave them, plus symbolic links to the rest of the user's repository. Nothing of actd is installed
+ * into the user's repository, and nothing is downloaded twice.
  */
 final class MavenProjects {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
@@ -54,7 +55,7 @@ final class MavenProjects {
                 """.formatted(name, content);
     }
 
-    /** In the version that this build uses, which is downloaded already. */
+    /** The plugin in the version that this build uses, which is already downloaded. */
     private static String plugin(String name) throws IOException {
         var parent = Files.readString(ROOT.resolve("pom.xml"));
         var id = "<artifactId>maven-" + name + "-plugin</artifactId>";
@@ -103,8 +104,9 @@ final class MavenProjects {
         linkAllBut("io", users, own);
         linkAllBut("actd", users.resolve("io"), own.resolve("io"));
         install(own, "actd-parent", "pom", ROOT.resolve("pom.xml"));
-        for (var module : list(ROOT)) {
-            var artifact = "actd-" + module.getFileName();
+        for (var module : modules()) {
+            var pom = Files.readString(module.resolve("pom.xml"));
+            var artifact = between(pom.substring(pom.indexOf("</parent>")), "<artifactId>", "<");
             var jar = Stream.of("target", "target/actd/lib")
                     .map(place -> module.resolve(place).resolve(artifact + "-" + VERSION + ".jar"))
                     .filter(Files::exists)
@@ -115,6 +117,15 @@ final class MavenProjects {
             install(own, artifact, "pom", Files.exists(shaded) ? shaded : module.resolve("pom.xml"));
         }
         return own;
+    }
+
+    /** The directories of the modules that the root POM lists. */
+    private static List<Path> modules() throws IOException {
+        return Pattern.compile("<module>(.+?)</module>")
+                .matcher(Files.readString(ROOT.resolve("pom.xml")))
+                .results()
+                .map(module -> ROOT.resolve(module.group(1)))
+                .toList();
     }
 
     private static void linkAllBut(String name, Path from, Path to) throws IOException {

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
-/** All running calls. One timer checks their deadlines; it runs only while there are calls. */
+/**
+ * Starts calls and tracks those in flight. A single timer checks their deadlines; it runs only while there are calls.
+ */
 final class ActiveCalls {
     private static final long SWEEP_MILLIS = 10;
     private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";

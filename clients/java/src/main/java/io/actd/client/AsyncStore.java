@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
- * The calls of {@link Store} as stages. Each stage ends within the time-out, with a {@link StoreException} if the call fails.
- * Dependent stages run on virtual threads, so they may block.
+ * The non-blocking API of {@link Store}. Every stage completes within the timeout, with a {@link StoreException} if the
+ * call fails. Dependent stages run on virtual threads, so they may block.
  */
 public final class AsyncStore {
     private final Settings settings;
@@ -101,7 +101,7 @@ public final class AsyncStore {
         return hand(Session.open(requests, timer, executor, life), Function.identity());
     }
 
-    /** {@link Store#watch(Keys, long, WatchListener)}; completed when the store has accepted the watch. */
+    /** {@link Store#watch(Keys, long, WatchListener)}; completes when the server has created the watch. */
     public CompletionStage<Watch> watch(Keys keys, long from, WatchListener listener) {
         return begin(watches.open(keys, from, false, listener));
     }

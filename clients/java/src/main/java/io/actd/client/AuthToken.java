@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The token that the store gave for name and password. All calls share one login. Without a user the token is empty. */
+/** Caches the authentication token, so that all calls share one login. Without credentials the token is empty. */
 final class AuthToken {
     private static final CompletableFuture<String> NONE = CompletableFuture.completedFuture("");
 
@@ -28,7 +28,7 @@ final class AuthToken {
         return current;
     }
 
-    /** The store no longer accepts {@code token}. If it is still the newest token, the next call logs in again. */
+    /** Reports that the server rejected {@code token}. If it is still the cached token, the next call logs in again. */
     synchronized void expired(String token) {
         if (current != null && current.isDone() && !current.isCompletedExceptionally()) {
             if (current.join().equals(token)) current = null;

@@ -3,9 +3,9 @@ package io.actd.client;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** An unchanging string of bytes: a key or a value. Ordered as the store orders keys: by unsigned bytes. */
+/** An immutable byte string: a key or a value. It is ordered like the store's keys, by unsigned bytes. */
 public final class Bytes implements Comparable<Bytes> {
-    /** No bytes at all. */
+    /** The empty byte string. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] bytes;
@@ -14,17 +14,17 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /** The text in UTF-8. */
+    /** Encodes the text as UTF-8. */
     public static Bytes of(String text) {
         return new Bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A copy of {@code bytes}. */
+    /** Copies {@code bytes}. */
     public static Bytes of(byte[] bytes) {
         return new Bytes(bytes.clone());
     }
 
-    /** The number in decimal digits, as {@link #asLong} reads it. */
+    /** Encodes the number in decimal digits, the format that {@link #asLong} parses. */
     public static Bytes of(long number) {
         return of(Long.toString(number));
     }
@@ -43,17 +43,17 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length;
     }
 
-    /** A copy. */
+    /** Returns a copy of the bytes. */
     public byte[] toByteArray() {
         return bytes.clone();
     }
 
-    /** These bytes and then {@code more}. */
+    /** Returns these bytes followed by {@code more} in UTF-8. */
     public Bytes plus(String more) {
         return plus(of(more));
     }
 
-    /** These bytes and then {@code more}. */
+    /** Returns these bytes followed by {@code more}. */
     public Bytes plus(Bytes more) {
         byte[] both = Arrays.copyOf(bytes, bytes.length + more.bytes.length);
         System.arraycopy(more.bytes, 0, both, bytes.length, more.bytes.length);
@@ -72,9 +72,9 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Read as a decimal number.
+     * Parses the bytes as a decimal number.
      *
-     * @throws NumberFormatException if the text is not a decimal number
+     * @throws NumberFormatException if they are not one
      */
     public long asLong() {
         return Long.parseLong(toString());
@@ -95,7 +95,7 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.hashCode(bytes);
     }
 
-    /** Read as UTF-8. */
+    /** Decodes the bytes as UTF-8. */
     @Override
     public String toString() {
         return new String(bytes, StandardCharsets.UTF_8);

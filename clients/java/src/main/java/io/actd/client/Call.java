@@ -22,22 +22,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request with all its attempts. It ends within its time-out, whatever servers and network do.
+ * One request with all its attempts. It completes within its timeout, whatever the servers and the network do.
  *
- * <p>If an attempt never left this machine, or a member refused it before it began, the request goes to the next endpoint. If it
- * left this machine, the store may have executed it: then the request is sent again only if executing it twice does no harm.
- * Only such requests also go to a second endpoint while the first does not answer.
+ * <p>If an attempt was never sent, or a member rejected it before proposing it, the request is retried at the next
+ * endpoint. Once it has been sent, the store may have executed it, so it is retried only if it is idempotent. Only
+ * idempotent requests are hedged, that is, also sent to a second endpoint while the first has not responded.
  *
- * <p>The future is completed on a network thread: callers must switch to another thread before they run users' code.
+ * <p>The future completes on a network thread: callers must switch threads before they run application code.
  */
 final class Call<Q, A, R> extends CompletableFuture<R> {
-    /** What happens if a request is done twice. */
+    /** Whether a request may be executed twice. */
     enum Effect {
-        /** Nothing is changed at all. */
+        /** The request changes nothing. */
         READ,
-        /** It does no harm. */
+        /** A second execution is harmless. */
         REPEATABLE,
-        /** It does harm: the request is sent again only if it was certainly not executed. */
+        /** The request is retried only if it was certainly not executed. */
         ONCE
     }
 
@@ -56,10 +56,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
     private final long deadline;
     private final long patienceNanos;
 
-    /** The next time at which {@link #tick} has work, in nanoTime: before that, it takes no lock. */
+    /** The nanoTime at which {@link #tick} next has work. Until then it takes no lock. */
     private volatile long due;
 
-    // All below guarded by this.
+    // This field and all below are guarded by this.
     private final List<Attempt> running = new ArrayList<>(2);
     private final Set<Endpoint> tried = new HashSet<>(4);
     private final Map<String, String> failures = new LinkedHashMap<>(4);
@@ -87,7 +87,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         this.patienceNanos = Math.min(calls.settings().patience().toNanos(), timeout.toNanos() / 3);
     }
 
-    /** Headers of every request and watch. With {@code hasleader}, a member that knows no leader refuses at once. */
+    /**
+     * The headers of every request and watch. With {@code hasleader}, a member without a leader rejects the request at
+     * once.
+     */
     static Metadata headers(String token, boolean needsLeader) {
         var headers = new Metadata();
         if (!token.isEmpty()) headers.put(TOKEN, token);
@@ -176,7 +179,10 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         return first;
     }
 
-    /** Checks deadline, pause and silent attempts. {@link ActiveCalls} calls it every few milliseconds; there is no other timer. */
+    /**
+     * Checks the deadline, the backoff and the hedge delay of each attempt. {@link ActiveCalls} calls it every few
+     * milliseconds; there is no other timer.
+     */
     void tick(long now) {
         if (now - due < 0) return;
         boolean resume = false;
@@ -214,18 +220,18 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
         else if (effect != Effect.ONCE) next();
     }
 
-    /** Fails the call: its time is over, all attempts have ended, and each is known to have left this machine or not. */
+    /** Fails the call after its deadline, once all attempts have closed and it is known whether each was sent. */
     private void conclude() {
         String reasons;
         boolean unknown;
         synchronized (this) {
             unknown = mayBeDone && effect != Effect.READ;
-            reasons = failures.isEmpty() ? "no answer" : String.join("; ", failures.values());
+            reasons = failures.isEmpty() ? "no response" : String.join("; ", failures.values());
         }
         fail(
                 unknown
-                        ? new OutcomeUnknownException("no answer in time, it may have been done: " + reasons, "UNKNOWN")
-                        : new StoreUnavailableException("no endpoint answered in time: " + reasons, "UNAVAILABLE"));
+                        ? new OutcomeUnknownException("timed out, the request may have been executed: " + reasons, "UNKNOWN")
+                        : new StoreUnavailableException("no endpoint responded in time: " + reasons, "UNAVAILABLE"));
     }
 
     private void closed(Attempt attempt, Status status) {
@@ -261,14 +267,14 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 calls.endpoints().avoid(attempt.endpoint);
                 if (effect == Effect.ONCE)
                     fail(new OutcomeUnknownException(
-                            "it may have been done: " + attempt.reason(status),
+                            "the request may have been executed: " + attempt.reason(status),
                             status.getCode().name()));
                 else next();
             }
         }
     }
 
-    /** The request at one endpoint. */
+    /** One attempt to send the request to one endpoint. */
     private final class Attempt extends ClientCall.Listener<A> {
         final Endpoint endpoint;
         final String token;
@@ -307,12 +313,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 call.sendMessage(request);
                 if (method.getType() == MethodType.UNARY) call.halfClose();
             } catch (IllegalStateException e) {
-                // Another thread has cancelled the call. gRPC reports the end only of calls that were started.
+                // Another thread has cancelled the call. gRPC calls onClose only for calls that were started.
                 if (!started) closed(this, Status.CANCELLED);
             }
         }
 
-        /** True once: when no answer has come for longer than {@link Settings#patience}. */
+        /** Returns true once, when there has been no response for longer than {@link Settings#patience}. */
         boolean isSilent(long now) {
             if (noticed || now - patientUntil < 0) return false;
             noticed = true;
@@ -321,12 +327,12 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
 
         void cancel() {
             givenUp = true;
-            call.cancel("no longer wanted", null);
+            call.cancel("attempt abandoned", null);
         }
 
         String reason(Status status) {
             return endpoint.url + ": "
-                    + (!givenUp ? ErrorClassifier.text(status) : sent ? "no answer" : "no connection");
+                    + (!givenUp ? ErrorClassifier.text(status) : sent ? "no response" : "no connection");
         }
 
         @Override
@@ -344,7 +350,7 @@ final class Call<Q, A, R> extends CompletableFuture<R> {
                 }
                 finish(answer);
             } else {
-                closed(this, status.isOk() ? Status.INTERNAL.withDescription("closed without an answer") : status);
+                closed(this, status.isOk() ? Status.INTERNAL.withDescription("closed without a response") : status);
             }
         }
     }

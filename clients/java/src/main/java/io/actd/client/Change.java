@@ -4,25 +4,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one key.
+ * A watch event: a put or a delete of one key.
  *
- * @param item the key after the change; if deleted, only its name and {@code modRevision}, the revision of the delete
+ * @param item the key-value after the change; after a delete it has only the key and {@code modRevision}, the revision
+ *     of the delete
  * @param deleted whether the key was deleted
- * @param before the key before the change; null if it did not exist, or if the watch did not ask for it
+ * @param before the key-value before the change; null if the key did not exist, or if the watch did not request it
  */
 public record Change(
         KeyValue item, boolean deleted, @Nullable KeyValue before) {
-    /** The key. */
+    /** The key that changed. */
     public Bytes key() {
         return item.key();
     }
 
-    /** Its value; nothing if it was deleted. */
+    /** The new value; empty if the key was deleted. */
     public Optional<Bytes> value() {
         return deleted ? Optional.empty() : Optional.of(item.value());
     }
 
-    /** The revision of the store that this change made. */
+    /** The store revision of this change. */
     public long revision() {
         return item.modRevision();
     }

@@ -1,6 +1,6 @@
 package io.actd.client;
 
-/** The store no longer keeps the requested revision. */
+/** The requested revision has been compacted. */
 public final class CompactedException extends StoreException {
     private final long revision;
 
@@ -9,7 +9,7 @@ public final class CompactedException extends StoreException {
         this.revision = revision;
     }
 
-    /** The oldest revision that can still be read; 0 if the store did not tell it. */
+    /** The oldest revision that can still be read; 0 if unknown. */
     public long revision() {
         return revision;
     }

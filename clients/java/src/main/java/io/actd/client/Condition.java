@@ -1,44 +1,49 @@
 package io.actd.client;
 
 /**
- * A condition of a transaction: if all hold, it does its {@code then} operations. Made by {@link Keys}.
+ * A condition of a transaction, etcd's {@code Compare}. If all conditions hold, the {@code then} operations run.
+ * {@link Keys} has factory methods.
  *
- * @param number the number to compare with, unless {@code of} is VALUE
- * @param value the value to compare with if {@code of} is VALUE
+ * @param number the operand, unless {@code of} is VALUE
+ * @param value the operand if {@code of} is VALUE
  */
 public record Condition(Keys keys, Of of, Is is, long number, Bytes value) {
     /** The property of a key that is compared. */
     public enum Of {
-        /** Number of values since the key was created. */
+        /** The number of writes since the key was created. */
         VERSION,
         /** Revision at which the key was created; 0 if it does not exist. */
         CREATE_REVISION,
-        /** Revision of the newest value; 0 if the key does not exist. */
+        /** Revision of the last write; 0 if the key does not exist. */
         MOD_REVISION,
-        /** Its value. */
+        /** The key's value. */
         VALUE,
-        /** Its lease, 0 for none. */
+        /** The key's lease ID; 0 for none. */
         LEASE
     }
 
-    /** How it is compared. */
+    /** The comparison operator. */
     public enum Is {
-        /** The same. */
+        /** Equal to the operand. */
         EQUAL,
-        /** More than. */
+        /** Greater than the operand. */
         GREATER,
-        /** Less than. */
+        /** Less than the operand. */
         LESS,
-        /** Not the same. */
+        /** Not equal to the operand. */
         NOT_EQUAL
     }
 
-    /** The opposite, for one key. */
+    /**
+     * Negates a condition on a single key.
+     *
+     * @throws IllegalStateException if the operator is GREATER or LESS
+     */
     public Condition not() {
         return switch (is) {
             case EQUAL -> new Condition(keys, of, Is.NOT_EQUAL, number, value);
             case NOT_EQUAL -> new Condition(keys, of, Is.EQUAL, number, value);
-            case GREATER, LESS -> throw new IllegalStateException("only equality has an opposite");
+            case GREATER, LESS -> throw new IllegalStateException("only EQUAL and NOT_EQUAL can be negated");
         };
     }
 }

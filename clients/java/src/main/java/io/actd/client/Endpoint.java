@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** One member's client URL with the connection to it. */
+/** The client URL of one member and the gRPC channel to it. */
 final class Endpoint {
     /** gRPC allows no shorter interval; etcd's servers close connections that ping more often than every 5 s. */
     private static final Duration PING = Duration.ofSeconds(10);
@@ -21,7 +21,7 @@ final class Endpoint {
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final long RECONNECT_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** gRPC logs each failed look-up of a host with a stack trace. Calls and watches report the failure themselves. */
+    /** gRPC logs every failed DNS lookup with a stack trace. Calls and watches report the failure themselves. */
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
     static {
@@ -55,7 +55,7 @@ final class Endpoint {
         this.channel = builder.build();
     }
 
-    /** Connects again at once: after failures gRPC waits up to two minutes, which is too long for a new call. */
+    /** Reconnects at once. After failures gRPC backs off for up to two minutes, which is too long for a new call. */
     void wake() {
         if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) return;
         long now = System.nanoTime();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** All endpoints and the current one: every call goes to it until it fails or does not answer. */
+/** All endpoints and the current one, which receives every call until it fails or stops responding. */
 final class Endpoints {
     private final List<Endpoint> all = new ArrayList<>();
     private final AtomicInteger current = new AtomicInteger();
@@ -37,7 +37,7 @@ final class Endpoints {
         return null;
     }
 
-    /** Later calls begin with another endpoint. */
+    /** Makes later calls start at the next endpoint, if {@code endpoint} is the current one. */
     void avoid(Endpoint endpoint) {
         int now = current.get();
         if (all.get(now) == endpoint) current.compareAndSet(now, (now + 1) % all.size());

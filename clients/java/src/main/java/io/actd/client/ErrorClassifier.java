@@ -3,21 +3,24 @@ package io.actd.client;
 import io.grpc.Status;
 import java.util.Set;
 
-/** Decides from etcd's error texts and codes what the client does next. */
+/** Maps etcd's error texts and status codes to the client's next action and to exceptions. */
 final class ErrorClassifier {
-    /** The meaning of an error for the client. */
+    /** How the client reacts to an error. */
     enum Next {
-        /** Nothing was done: ask another endpoint. */
+        /** The request was not executed: try another endpoint. */
         ELSEWHERE,
-        /** Nothing was done: log in again. */
+        /** The request was not executed: log in again. */
         LOGIN,
         /** The store may have executed the request. */
         UNKNOWN,
-        /** The store refused the request: the caller gets the error. */
+        /** The store rejected the request: the caller gets the error. */
         REFUSED
     }
 
-    /** Refusals before anything was proposed: another member, or the same member a little later, may accept the request. */
+    /**
+     * Errors raised before anything was proposed. Another member, or the same one a little later, may accept the
+     * request.
+     */
     private static final Set<String> NOT_BEGUN = Set.of(
             "etcdserver: no leader",
             "etcdserver: not leader",
@@ -40,7 +43,7 @@ final class ErrorClassifier {
         if (NOT_BEGUN.contains(text)) return Next.ELSEWHERE;
         if (WITHOUT_TOKEN.contains(text)) return Next.LOGIN;
         if (text.equals(RESPONSE_DROPPED))
-            return Next.UNKNOWN; // a plain StoreException would mean that nothing was done
+            return Next.UNKNOWN; // a plain StoreException would imply that nothing was written
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Next.UNKNOWN;
             case UNKNOWN -> status.getDescription() == null ? Next.UNKNOWN : Next.REFUSED;
@@ -48,7 +51,7 @@ final class ErrorClassifier {
         };
     }
 
-    /** The bare error text: etcd gives the reason for a watch's end as a printed error of its Go client. */
+    /** Extracts the bare error text: etcd formats a watch's cancel reason as a Go gRPC error. */
     static String plain(String text) {
         int end = text.startsWith("rpc error: ") ? text.indexOf(" desc = ") : -1;
         return end < 0 ? text : text.substring(end + " desc = ".length());

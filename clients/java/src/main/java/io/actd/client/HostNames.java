@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the addresses of hosts with an underscore in their name, as Docker Compose gives them. gRPC refuses such names. */
+/**
+ * Resolves host names that contain an underscore, as Docker Compose generates them. gRPC's own resolver rejects such
+ * names.
+ */
 final class HostNames extends NameResolverProvider {
     private static final String SCHEME = "actd-host";
 

@@ -1,12 +1,12 @@
 package io.actd.client;
 
 /**
- * A key with its value, as it was at some revision of the store.
+ * A key with its value and metadata at some revision of the store.
  *
- * @param createRevision revision at which the key was created
- * @param modRevision revision of its newest value
- * @param version 1 for a new key, one more for each later value
- * @param lease when this lease ends, the key is deleted; 0 for none
+ * @param createRevision the revision at which the key was created
+ * @param modRevision the revision of its last write
+ * @param version 1 for a new key, incremented by each later write
+ * @param lease the ID of the lease that the key is attached to; 0 for none
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
     /** The value, read as UTF-8. */

@@ -3,24 +3,25 @@ package io.actd.client;
 import java.util.Arrays;
 
 /**
- * One key or a range of keys. Its methods make the conditions for transactions.
+ * A single key or a range of keys, with factory methods for transaction conditions.
  *
  * <pre>{@code
  * store.when(key("stock/7").hasModRevision(seen)).then(put("stock/7", "11")).commit();
  * }</pre>
  *
  * @param from the first key
- * @param end the first key behind the range; empty for the key {@code from} alone; one zero byte if the range has no end
+ * @param end the exclusive end of the range; empty for the single key {@code from}; one zero byte if the range is
+ *     unbounded
  */
 public record Keys(Bytes from, Bytes end) {
     private static final Bytes OPEN = Bytes.wrap(new byte[1]);
 
-    /** That key alone. */
+    /** A single key, encoded as UTF-8. */
     public static Keys key(String key) {
         return key(Bytes.of(key));
     }
 
-    /** That key alone. */
+    /** A single key. */
     public static Keys key(Bytes key) {
         return new Keys(key, Bytes.EMPTY);
     }
@@ -42,7 +43,11 @@ public record Keys(Bytes from, Bytes end) {
         return new Keys(prefix.length() == 0 ? OPEN : prefix, OPEN);
     }
 
-    /** All keys from {@code first} up to, but without, {@code end}. */
+    /**
+     * All keys from {@code first} (inclusive) to {@code end} (exclusive).
+     *
+     * @throws IllegalArgumentException if {@code end} is empty
+     */
     public static Keys range(Bytes first, Bytes end) {
         if (end.length() == 0) throw new IllegalArgumentException("a range needs an end; use all() or prefix()");
         return new Keys(first, end);
@@ -58,7 +63,7 @@ public record Keys(Bytes from, Bytes end) {
         return end.length() == 0;
     }
 
-    /** The part of the range that begins right behind {@code key}. */
+    /** The part of the range after {@code key}. */
     Keys behind(Bytes key) {
         return new Keys(key.plus(OPEN), end);
     }
@@ -68,7 +73,7 @@ public record Keys(Bytes from, Bytes end) {
         return new Condition(this, Condition.Of.CREATE_REVISION, Condition.Is.GREATER, 0, Bytes.EMPTY);
     }
 
-    /** The key does not exist; of a range: no key in it does. */
+    /** The key does not exist; for a range: no key in it does. */
     public Condition isAbsent() {
         return hasCreateRevision(0);
     }
@@ -78,22 +83,22 @@ public record Keys(Bytes from, Bytes end) {
         return new Condition(this, Condition.Of.CREATE_REVISION, Condition.Is.EQUAL, revision, Bytes.EMPTY);
     }
 
-    /** The newest value was written at that revision; 0: the key does not exist. */
+    /** The key was last written at that revision; 0 means that it does not exist. */
     public Condition hasModRevision(long revision) {
         return new Condition(this, Condition.Of.MOD_REVISION, Condition.Is.EQUAL, revision, Bytes.EMPTY);
     }
 
-    /** The newest value was written at a lower revision; for a range: that of every key. */
+    /** The key was last written before that revision; for a range: every key in it was. */
     public Condition isOlderThan(long revision) {
         return new Condition(this, Condition.Of.MOD_REVISION, Condition.Is.LESS, revision, Bytes.EMPTY);
     }
 
-    /** The key has had that many values since it was created. */
+    /** The key has been written that many times since it was created. */
     public Condition hasVersion(long version) {
         return new Condition(this, Condition.Of.VERSION, Condition.Is.EQUAL, version, Bytes.EMPTY);
     }
 
-    /** The key belongs to that lease. */
+    /** The key is attached to that lease. */
     public Condition hasLease(long lease) {
         return new Condition(this, Condition.Of.LEASE, Condition.Is.EQUAL, lease, Bytes.EMPTY);
     }

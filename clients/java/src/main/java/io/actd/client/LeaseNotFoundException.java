@@ -1,6 +1,6 @@
 package io.actd.client;
 
-/** The lease has ended, and its keys are gone. */
+/** The lease has expired or was revoked, and its keys are deleted. */
 public final class LeaseNotFoundException extends StoreException {
     LeaseNotFoundException(String message, String status) {
         super(message, status);

@@ -2,15 +2,19 @@ package io.actd.client;
 
 import java.util.List;
 
-/** One operation, sent alone or as part of a transaction. Made for static import: {@code put("a", "1")}. */
+/**
+ * An operation, sent on its own or as part of a transaction. The factory methods are meant for static import:
+ * {@code put("a", "1")}.
+ */
 public sealed interface Op {
     /**
-     * Reads keys.
+     * Reads a key or a range.
      *
-     * @param limit the most keys to return; 0 for all
-     * @param revision reads the keys as they were at that revision; 0 for the newest
-     * @param serializable whether any member may answer from its own state: faster, works without a majority, may be outdated
-     * @param createdBefore only keys created at a lower revision; 0 for all
+     * @param limit the maximum number of keys to return; 0 for no limit
+     * @param revision the revision to read at; 0 for the latest
+     * @param serializable whether a member may serve the read from its local state, which is faster and needs no
+     *     quorum, but may be stale
+     * @param createdBefore returns only keys created before this revision; 0 for all
      */
     record Get(
             Keys keys,
@@ -21,7 +25,7 @@ public sealed interface Op {
             Order order,
             long createdBefore)
             implements Op {
-        /** The first {@code limit} keys only. */
+        /** Returns at most {@code limit} keys. */
         public Get limit(long limit) {
             return new Get(keys, limit, revision, serializable, content, order, createdBefore);
         }
@@ -31,22 +35,22 @@ public sealed interface Op {
             return new Get(keys, limit, revision, serializable, content, order, createdBefore);
         }
 
-        /** Any member may answer from its own state, which may be outdated. */
+        /** Makes the read serializable: any member may serve it from its local state, which may be stale. */
         public Get fromAnyMember() {
             return new Get(keys, limit, revision, true, content, order, createdBefore);
         }
 
-        /** Without the values. */
+        /** Omits the values. */
         public Get keysOnly() {
             return new Get(keys, limit, revision, serializable, Content.KEYS, order, createdBefore);
         }
 
-        /** Only the number of keys. */
+        /** Returns only the number of keys. */
         public Get countOnly() {
             return new Get(keys, limit, revision, serializable, Content.COUNT, order, createdBefore);
         }
 
-        /** In another order than by key. */
+        /** Sorts the result; the default is by key. */
         public Get order(Order order) {
             return new Get(keys, limit, revision, serializable, content, order, createdBefore);
         }
@@ -57,57 +61,60 @@ public sealed interface Op {
         }
     }
 
-    /** The order of the keys in the answer. */
+    /** The sort order of a read's result. */
     enum Order {
-        /** By their bytes. */
+        /** Ascending by key. */
         KEY,
-        /** By the revision at which they were created. */
+        /** Ascending by create revision. */
         OLDEST_FIRST,
-        /** The same, backwards. */
+        /** Descending by create revision. */
         NEWEST_FIRST
     }
 
-    /** The content of a read's answer. */
+    /** What a read returns. */
     enum Content {
         /** Keys with their values. */
         ALL,
         /** Keys with empty values. */
         KEYS,
-        /** Their number alone. */
+        /** Only the number of keys. */
         COUNT
     }
 
     /**
      * Writes a value.
      *
-     * @param lease the key is deleted when this lease ends; 0 for none
-     * @param previous whether the answer contains the key as it was before
+     * @param lease the ID of the lease to attach the key to; 0 for none
+     * @param previous whether the result contains the previous key-value
      */
     record Put(Bytes key, Bytes value, long lease, boolean previous) implements Op {
-        /** The key is deleted when the session ends. */
+        /** Attaches the key to the session's lease, so that it is deleted when the lease expires or is revoked. */
         public Put during(Session session) {
             return new Put(key, value, session.lease(), previous);
         }
 
-        /** The answer contains the key as it was before. */
+        /** Requests the previous key-value in the result. */
         public Put withPrevious() {
             return new Put(key, value, lease, true);
         }
     }
 
     /**
-     * Deletes keys.
+     * Deletes a key or a range.
      *
-     * @param previous whether the answer contains the deleted keys
+     * @param previous whether the result contains the deleted key-values
      */
     record Delete(Keys keys, boolean previous) implements Op {
-        /** The answer contains the deleted keys. */
+        /** Requests the deleted key-values in the result. */
         public Delete withPrevious() {
             return new Delete(keys, true);
         }
     }
 
-    /** If all conditions hold, does {@code then}, else {@code otherwise}; all of it at one revision, or nothing. */
+    /**
+     * A transaction. It runs {@code then} if all conditions hold, else {@code otherwise}, atomically and at one
+     * revision.
+     */
     record Txn(List<Condition> conditions, List<Op> then, List<Op> otherwise) implements Op {
         /** Copies the lists. */
         public Txn {

@@ -1,6 +1,6 @@
 package io.actd.client;
 
-/** A write got no answer. The store may have done it, or may still do it. Read before you write again. */
+/** A write got no response. The store may have applied it, or may still apply it. Read the key before you retry. */
 public final class OutcomeUnknownException extends StoreException {
     OutcomeUnknownException(String message, String status) {
         super(message, status);

@@ -17,11 +17,15 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.encoders.DecoderException;
 
-/** Reads certificates and private keys. */
+/** Reads certificates and private keys from PEM files. */
 public final class Pem {
     private Pem() {}
 
-    /** All certificates of a file, at least one. */
+    /**
+     * Reads all certificates of a file.
+     *
+     * @throws GeneralSecurityException if it has none, or an invalid one
+     */
     public static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
         var found = CertificateFactory.getInstance("X.509")
                 .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)));
@@ -29,7 +33,11 @@ public final class Pem {
         return found.stream().map(X509Certificate.class::cast).toList();
     }
 
-    /** The first private key of a file: PKCS #8, or as OpenSSL and cfssl write them for RSA and EC. */
+    /**
+     * Reads the first private key of a file: PKCS #8, or the RSA and EC formats that OpenSSL and cfssl write.
+     *
+     * @throws GeneralSecurityException if the key is missing, invalid or encrypted
+     */
     public static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
         var text = Files.readString(file, StandardCharsets.ISO_8859_1);
         try (var parser = new PEMParser(new StringReader(text))) {

@@ -18,16 +18,16 @@ import io.actd.protocol.api.TxnResponse;
 import io.actd.protocol.api.WatchResponse;
 import io.actd.protocol.mvcc.Event;
 
-/** Translates between the types of this package and etcd's messages. */
+/** Converts between the types of this package and etcd's protobuf messages. */
 final class ProtoConverter {
     private ProtoConverter() {}
 
-    /** Whether only a member that knows a leader should accept the request; others would let the client wait. */
+    /** Whether the request needs a leader. A member without one should reject it instead of letting the client wait. */
     static boolean needsLeader(Object request) {
         return !(request instanceof RangeRequest range && range.getSerializable());
     }
 
-    /** For calls on a stream: whether the call waits for this message. */
+    /** Whether this message completes a call that is made over a stream. */
     static boolean isAnswer(Object message) {
         return !(message instanceof WatchResponse watch) || watch.getCanceled();
     }
@@ -165,7 +165,7 @@ final class ProtoConverter {
             case RESPONSE_PUT -> written(answer.getResponsePut());
             case RESPONSE_DELETE_RANGE -> deleted(answer.getResponseDeleteRange());
             case RESPONSE_TXN -> committed(answer.getResponseTxn());
-            case RESPONSE_NOT_SET -> throw new IllegalStateException("an empty answer in a transaction");
+            case RESPONSE_NOT_SET -> throw new IllegalStateException("empty response in a transaction");
         };
     }
 }

@@ -19,12 +19,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Every request of the API as a future that is completed on a network thread. */
+/** The KV and Lease RPCs as futures, which complete on a network thread. */
 final class RpcClient {
     private static final int PAGE = 1_000;
 
     private final ActiveCalls calls;
-    /** Sessions that are not lost. When the client is closed, each tells its listeners that it is lost. */
+    /** The sessions that are not lost. Closing the client marks them as lost, which notifies their listeners. */
     final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
     RpcClient(ActiveCalls calls) {
@@ -44,7 +44,8 @@ final class RpcClient {
     }
 
     /**
-     * A refused read does not name the oldest revision that is kept. A watch from the same revision gets it, so this opens one.
+     * The error of a read does not contain the compact revision. A watch from the same revision reports it, so this
+     * opens one.
      */
     private void tellOldest(Op.Get get, CompactedException compacted, CompletableFuture<Result.Got> answer) {
         var watch = WatchRequest.newBuilder()
@@ -62,7 +63,7 @@ final class RpcClient {
                         String.valueOf(compacted.getMessage()), compacted.status(), failure == null ? oldest : 0)));
     }
 
-    /** The whole range as it was at one revision, read in pages. */
+    /** Reads the whole range at one revision, in pages. */
     CompletableFuture<Result.Got> copy(Keys keys) {
         return get(Op.get(keys).limit(PAGE)).thenCompose(page -> copy(keys, page, new ArrayList<>(page.items())));
     }
@@ -108,7 +109,7 @@ final class RpcClient {
         return calls.call(KVGrpc.getCompactMethod(), request, done -> null, Effect.ONCE);
     }
 
-    /** Grants a lease; its life may be longer than requested. If the answer is lost, the lease expires unused. */
+    /** Grants a lease; its TTL may be longer than requested. If the response is lost, the lease expires unused. */
     CompletableFuture<LeaseLife> grant(long seconds) {
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         return calls.call(
@@ -118,7 +119,7 @@ final class RpcClient {
                 Effect.REPEATABLE);
     }
 
-    /** Renews a lease, and gives its remaining life in seconds; 0 if it has ended. */
+    /** Renews a lease and returns its TTL in seconds; 0 if it no longer exists. */
     CompletableFuture<Long> keepAlive(long lease, Duration timeout) {
         var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         return calls.call(
@@ -130,6 +131,6 @@ final class RpcClient {
         return calls.call(LeaseGrpc.getLeaseRevokeMethod(), request, done -> null, Effect.REPEATABLE);
     }
 
-    /** A lease and its life in seconds. */
+    /** A granted lease and its TTL in seconds. */
     record LeaseLife(long id, long seconds) {}
 }

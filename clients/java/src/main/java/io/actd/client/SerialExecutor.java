@@ -17,13 +17,15 @@ final class SerialExecutor {
     private boolean running;
     private long bytes;
 
-    /** @param onEmpty runs each time that the queue is empty again */
+    /**
+     * @param onEmpty runs whenever the queue has been drained
+     */
     SerialExecutor(Executor executor, Runnable onEmpty) {
         this.executor = executor;
         this.onEmpty = onEmpty;
     }
 
-    /** Queues a callback, and returns the bytes of all waiting callbacks, including this one. */
+    /** Queues a callback and returns the total size in bytes of all queued callbacks, including this one. */
     long add(long weight, Runnable work) {
         long held;
         synchronized (this) {

@@ -12,25 +12,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A lease that is kept alive. Its listeners hear at once when it may have ended. Keys put {@code during} the session are deleted
- * when the lease ends.
+ * A lease that the client keeps alive. Listeners are notified as soon as it may have expired. Keys written with
+ * {@link Op.Put#during} are deleted when the lease expires or is revoked.
  *
- * <p>The session counts as lost a fifth of its life before the store can end the lease, by this machine's clock. So the program
- * learns of the loss before another program can take its locks. A program can still be paused after it has asked
- * {@link #isHeld}; to be safe from that, write with a lock's condition {@code stillHeld()}.
+ * <p>The session counts as lost a fifth of its TTL before the store can expire the lease, by the local clock. The
+ * application therefore learns of the loss before another process can acquire its locks. A process can still be paused
+ * right after it has checked {@link #isHeld}; to be safe from that, guard writes with a lock's {@code stillHeld()}
+ * condition.
  */
 public final class Session implements AutoCloseable {
     /** The state of the lease, as far as the client knows. */
     public enum State {
-        /** The store has answered in time. */
+        /** The last keep-alive succeeded. */
         HELD,
-        /** The last renewal got no answer, but the lease still lives. */
+        /** The last keep-alive failed, but the lease has not expired yet. */
         IN_DOUBT,
-        /** The lease has ended, or may have ended. This is final: open another session. */
+        /** The lease has expired or was revoked, or may have been. This state is final: open a new session. */
         LOST
     }
 
-    /** The time for which the lease certainly lives, counted from the moment at which its last answered renewal was sent. */
+    /** The period in which the lease cannot expire, counted from when its last successful keep-alive was sent. */
     private record Term(long nanos, long millis, long lifeNanos) {
         static Term begin() {
             return new Term(System.nanoTime(), System.currentTimeMillis(), 0);
@@ -40,7 +41,10 @@ public final class Session implements AutoCloseable {
             return new Term(nanos, millis, TimeUnit.SECONDS.toNanos(seconds) / 5 * 4);
         }
 
-        /** Uses the clock that has advanced more: nanoTime stops while a machine sleeps, and wall time may be set back. */
+        /**
+         * Uses the clock that has advanced more: nanoTime stops while the host is suspended, and the wall clock may be
+         * set back.
+         */
         long leftNanos() {
             long passed = System.nanoTime() - nanos;
             long onTheWall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - millis);
@@ -103,7 +107,7 @@ public final class Session implements AutoCloseable {
         });
     }
 
-    /** Marks the session as lost when its time is over, also if no answer ever comes. */
+    /** Marks the session as lost when its validity runs out, even if no response ever arrives. */
     private void watchTerm() {
         if (!isHeld() || timer.isShutdown()) return;
         long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(term.leftNanos()));
@@ -120,17 +124,17 @@ public final class Session implements AutoCloseable {
         if (next == State.LOST) requests.sessions.remove(this);
     }
 
-    /** The client is closed and no longer keeps the lease alive: marks the session as lost. */
+    /** Marks the session as lost, because the client is closed and no longer keeps the lease alive. */
     void abandon() {
         become(State.LOST);
     }
 
-    /** The lease's id. */
+    /** The lease ID. */
     public long lease() {
         return lease;
     }
 
-    /** Whether the lease certainly lives. Asks no server. */
+    /** Whether the lease is certainly still alive. Makes no remote call. */
     public boolean isHeld() {
         if (state == State.LOST) return false;
         if (term.leftNanos() > 0) return true;
@@ -138,34 +142,37 @@ public final class Session implements AutoCloseable {
         return false;
     }
 
-    /** The present state. Asks no server. */
+    /** The current state. Makes no remote call. */
     public State state() {
         return isHeld() ? state : State.LOST;
     }
 
-    /** How long the lease certainly lives if the store never answers again. */
+    /** How long the lease is certainly alive, even if no further keep-alive succeeds. */
     public Duration left() {
         return isHeld() ? Duration.ofNanos(Math.max(0, term.leftNanos())) : Duration.ZERO;
     }
 
-    /** Tells {@code listener} each change of state from now on, in order, until the result is closed. */
+    /** Notifies {@code listener} of every later state change, in order, until the returned handle is closed. */
     public Watch onChange(Consumer<State> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /** Completed when the session is lost or closed. */
+    /** Returns a stage that completes when the session is lost or closed. */
     public CompletionStage<Void> lost() {
         return lost.minimalCompletionStage();
     }
 
-    /** Ends the lease. Completed when the store has deleted its keys, or did not answer: then the lease expires by itself. */
+    /**
+     * Revokes the lease without blocking. The stage completes when the store has deleted its keys, or when the call has
+     * failed; the lease then expires by itself.
+     */
     public CompletionStage<Void> end() {
         become(State.LOST);
         return requests.revoke(lease).handle((done, failure) -> null);
     }
 
-    /** Ends the lease, which deletes its keys. */
+    /** Revokes the lease, which deletes its keys. */
     @Override
     public void close() {
         end().toCompletableFuture().join();

@@ -8,14 +8,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach a store.
+ * The connection settings of a client.
  *
- * @param endpoints client URLs of its members, {@code http} or {@code https}; {@code //HOST:PORT} means {@code https} with
- *     {@code tls}, else {@code http}
- * @param timeout within which each call ends, whatever happens
- * @param patience after this time without an answer, a call also asks another endpoint, if doing it twice does no harm
- * @param login name and password; null for none
- * @param tls trusted authorities and the client's certificate; null for the JDK's authorities and no certificate
+ * @param endpoints the members' client URLs, {@code http} or {@code https}; {@code //HOST:PORT} means {@code https}
+ *     with {@code tls}, else {@code http}
+ * @param timeout the time limit of each call, including its retries
+ * @param patience after this time without a response, an idempotent request is also sent to another endpoint
+ * @param login the credentials; null for none
+ * @param tls the trusted CAs and the client certificate; null for the JDK's CAs and no certificate
  */
 public record Settings(
         List<URI> endpoints,
@@ -34,12 +34,17 @@ public record Settings(
         }
     }
 
-    /** Checks that there is an endpoint, and time to ask it. */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if there is no endpoint, a duration is not positive, or TLS is set with only
+     *     {@code http} endpoints
+     */
     public Settings {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) throw new IllegalArgumentException("no endpoint given, e.g. http://127.0.0.1:2379");
         if (!timeout.isPositive() || !patience.isPositive())
-            throw new IllegalArgumentException("time-out and patience must be positive");
+            throw new IllegalArgumentException("timeout and hedge delay must be positive");
         if (new Tls(null, null, null).equals(tls)) tls = null;
         if (tls != null && endpoints.stream().allMatch(url -> "http".equalsIgnoreCase(url.getScheme())))
             throw new IllegalArgumentException(
@@ -47,10 +52,10 @@ public record Settings(
     }
 
     /**
-     * Settings with a time-out of five seconds and a patience of one second.
+     * Creates settings with a timeout of five seconds and a hedge delay of one second.
      *
-     * @param endpoints each one URL or several with commas between them; without a scheme, {@code https}
-     *     is meant if {@link #withTls} is used, else {@code http}
+     * @param endpoints URLs or comma-separated lists of them; a missing scheme means {@code https} if {@link #withTls}
+     *     is used, else {@code http}
      */
     public static Settings of(String... endpoints) {
         var urls = Arrays.stream(endpoints)
@@ -65,35 +70,35 @@ public record Settings(
     private static URI url(String text) {
         try {
             var url = URI.create(text.contains("://") ? text : "//" + text);
-            // For URI, a name with an underscore is no host.
+            // URI does not accept an underscore in a host name.
             var checked = URI.create(url.toString().replace('_', 'x'));
             boolean known = url.getScheme() == null
                     || List.of("http", "https").contains(url.getScheme().toLowerCase(Locale.ROOT));
             if (known && checked.getHost() != null && checked.getPort() > 0 && checked.getPort() <= LAST_PORT)
                 return url;
         } catch (IllegalArgumentException e) {
-            // said below
+            // reported below
         }
         throw new IllegalArgumentException("not an endpoint: " + text + "; expected e.g. http://127.0.0.1:2379");
     }
 
-    /** With another time-out for each call. */
+    /** Returns a copy with another timeout for each call. */
     public Settings withTimeout(Duration timeout) {
         return new Settings(endpoints, timeout, patience, login, tls);
     }
 
-    /** With another time after which a second endpoint is asked. */
+    /** Returns a copy with another delay after which an idempotent request is also sent to a second endpoint. */
     public Settings withPatience(Duration patience) {
         return new Settings(endpoints, timeout, patience, login, tls);
     }
 
-    /** As that user. */
+    /** Returns a copy that authenticates as this user. */
     public Settings withLogin(String user, String password) {
         return new Settings(endpoints, timeout, patience, new Login(user, password), tls);
     }
 
     /**
-     * With those certificates.
+     * Returns a copy that uses these TLS files.
      *
      * @throws IllegalArgumentException if all endpoints begin with {@code http://}, which is never encrypted
      */

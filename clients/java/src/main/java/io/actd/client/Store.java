@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 /**
- * A client of actd or etcd. Calls block, which suits virtual threads; {@link #async} offers the same calls as stages. All
- * threads of a program may share one store.
+ * A thread-safe client for actd or etcd. Calls block, which suits virtual threads; {@link #async} offers the same calls
+ * as stages.
  *
  * <pre>{@code
  * try (Store store = Store.connect("http://10.0.0.1:2379,http://10.0.0.2:2379")) {
@@ -21,9 +21,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
  * }
  * }</pre>
  *
- * <p>Every call ends within its time-out (5 s unless set). Until then, a failed read is repeated at the next endpoint. A write is
- * sent again only if the store has certainly not done it; else it fails with {@link OutcomeUnknownException}. A request that the
- * store refuses fails with a {@link StoreException} that has etcd's text.
+ * <p>Every call returns within its timeout (5 s by default). Until then, a failed read is retried at the next endpoint.
+ * A write is retried only if the store has certainly not applied it; otherwise it fails with
+ * {@link OutcomeUnknownException}. A request that the store rejects fails with a {@link StoreException} that carries
+ * etcd's error text.
  */
 public final class Store implements AutoCloseable {
     private final Settings settings;
@@ -60,9 +61,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Connects with a user, certificates or another time-out.
+     * Connects with credentials, certificates or other timeouts.
      *
-     * @throws IllegalArgumentException if a certificate can not be read
+     * @throws IllegalArgumentException if a certificate cannot be read
      */
     public static Store connect(Settings settings) {
         return new Store(settings);
@@ -77,7 +78,7 @@ public final class Store implements AutoCloseable {
         if (!(cause instanceof StoreException known)) {
             return (StoreException) new StoreException(String.valueOf(cause), "INTERNAL").initCause(cause);
         }
-        // The exception was made on a network thread; the stack trace must show the caller's thread.
+        // The exception was created on a network thread; its stack trace should show the caller.
         known.fillInStackTrace();
         return known;
     }
@@ -95,7 +96,7 @@ public final class Store implements AutoCloseable {
     private static StoreException interrupted(Future<?> call) {
         call.cancel(true);
         Thread.currentThread().interrupt();
-        return new StoreException("interrupted while waiting for the store; a write may have been done", "CANCELLED");
+        return new StoreException("interrupted while waiting for the store; a write may have been applied", "CANCELLED");
     }
 
     /** The same calls without blocking. */
@@ -121,18 +122,18 @@ public final class Store implements AutoCloseable {
     /**
      * Reads a key or a range, e.g. {@code Op.get(prefix("config/")).limit(10)}.
      *
-     * @throws CompactedException if it asks for a revision that is no longer kept
+     * @throws CompactedException if the requested revision has been compacted
      */
     public Result.Got get(Op.Get get) {
         return await(requests.get(get));
     }
 
-    /** Reads a whole range as it was at one revision, page by page, so that no answer is too long. */
+    /** Reads a whole range at one revision, in pages, so that no response is too large. */
     public Result.Got copy(Keys keys) {
         return await(requests.copy(keys));
     }
 
-    /** Writes a value, and gives the revision of this write. */
+    /** Writes a value and returns the revision of the write. */
     public long put(String key, String value) {
         return put(Op.put(key, value)).revision();
     }
@@ -142,7 +143,7 @@ public final class Store implements AutoCloseable {
         return await(requests.put(put));
     }
 
-    /** Deletes a key, and says whether there was one. */
+    /** Deletes a key and returns whether it existed. */
     public boolean delete(String key) {
         return delete(Op.delete(key)).count() > 0;
     }
@@ -174,15 +175,16 @@ public final class Store implements AutoCloseable {
         await(requests.compact(revision));
     }
 
-    /** A session of ten seconds. */
+    /** Opens a session with a TTL of ten seconds. */
     public Session session() {
         return session(Session.DEFAULT_LIFE);
     }
 
     /**
-     * Opens a session: a lease that this client keeps alive. If the program dies or is cut off, it ends after {@code life}.
+     * Opens a session: a lease that this client keeps alive. If the process dies or is disconnected, the lease expires
+     * after its TTL.
      *
-     * @param life in whole seconds; the store may give more
+     * @param life the TTL, in whole seconds; the store may grant more
      */
     public Session session(Duration life) {
         return await(Session.open(requests, timer, executor, life));
@@ -193,21 +195,21 @@ public final class Store implements AutoCloseable {
         return watch(Keys.key(key), listener);
     }
 
-    /** Watches keys from now on: the listener hears every write that begins after this method has returned. */
+    /** Watches keys from now on: the listener receives every write that starts after this method has returned. */
     public Watch watch(Keys keys, WatchListener listener) {
         return watch(keys, 0, listener);
     }
 
     /**
-     * Watches keys.
+     * Watches keys from a given revision.
      *
-     * @param from the first revision whose changes the listener hears; 0: from now on
+     * @param from the first revision whose changes the listener receives; 0 for "from now on"
      */
     public Watch watch(Keys keys, long from, WatchListener listener) {
         return begin(watches.open(keys, from, false, listener));
     }
 
-    /** As {@link #watch(Keys, long, WatchListener)}, but each change also contains the key as it was before. */
+    /** Like {@link #watch(Keys, long, WatchListener)}, but each change also contains the previous key-value. */
     public Watch watchWithPrevious(Keys keys, long from, WatchListener listener) {
         return begin(watches.open(keys, from, true, listener));
     }
@@ -221,7 +223,7 @@ public final class Store implements AutoCloseable {
         return closed;
     }
 
-    /** Ends all watches and calls. Open sessions are lost; the store deletes their keys when the leases expire. */
+    /** Cancels all watches and calls. Open sessions are lost; the store deletes their keys when the leases expire. */
     @Override
     public void close() {
         closed = true;

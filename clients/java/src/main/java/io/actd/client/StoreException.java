@@ -1,6 +1,6 @@
 package io.actd.client;
 
-/** The store refused a request, or did not answer. Subclasses exist for the cases that programs handle differently. */
+/** The store rejected a request or did not respond. Subclasses cover the cases that applications handle differently. */
 public class StoreException extends RuntimeException {
     private final String status;
 
@@ -15,7 +15,7 @@ public class StoreException extends RuntimeException {
         this.status = status;
     }
 
-    /** Name of the gRPC status that came with it, e.g. {@code INVALID_ARGUMENT}. */
+    /** The name of the gRPC status code, e.g. {@code INVALID_ARGUMENT}. */
     public final String status() {
         return status;
     }

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in PEM format for {@code https} endpoints. Each new connection uses the newest files, so certificates can be renewed
- * while the program runs.
+ * PEM files for {@code https} endpoints. Each new connection uses the current files, so certificates can be rotated at
+ * run time.
  *
- * @param trustedCa authorities that may sign the servers' certificates; null for those of the JDK
- * @param certificate the client's certificate with its chain; null for none
- * @param key its private key: PKCS #8, or as OpenSSL and cfssl write them for RSA and EC
+ * @param trustedCa the CAs that may sign server certificates; null for those of the JDK
+ * @param certificate the client certificate with its chain; null for none
+ * @param key its private key: PKCS #8, or the RSA and EC formats that OpenSSL and cfssl write
  */
 public record Tls(
         @Nullable Path trustedCa,
@@ -18,15 +18,15 @@ public record Tls(
     /** Checks that certificate and key are given together. */
     public Tls {
         if ((certificate == null) != (key == null))
-            throw new IllegalArgumentException("a certificate and its key belong together");
+            throw new IllegalArgumentException("certificate and key must be set together");
     }
 
-    /** Trusts servers with certificates of these authorities only. */
+    /** Trusts only server certificates signed by the CAs in this file. */
     public static Tls trusting(Path authorities) {
         return new Tls(authorities, null, null);
     }
 
-    /** Shows this certificate to servers. */
+    /** Presents this client certificate to servers. */
     public Tls withIdentity(Path certificate, Path key) {
         return new Tls(trustedCa, certificate, key);
     }

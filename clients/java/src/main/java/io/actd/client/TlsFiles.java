@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS context that is built again before a handshake if its files have changed. While they cannot be read, the last context stays
- * in use.
+ * A TLS context that is rebuilt before a handshake if its files have changed. While they cannot be read, the previous
+ * context stays in use.
  */
 final class TlsFiles extends SslContext {
     private final Tls tls;
@@ -36,12 +36,14 @@ final class TlsFiles extends SslContext {
         this.context = build(tls);
     }
 
-    /** @throws IllegalArgumentException if a file cannot be read, with its name */
+    /**
+     * @throws IllegalArgumentException if a file cannot be read; the message names it
+     */
     static SslContext context(@Nullable Tls tls) {
         try {
             return new TlsFiles(tls != null ? tls : new Tls(null, null, null));
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("can not read certificates: " + e, e);
+            throw new IllegalArgumentException("cannot read certificates: " + e, e);
         }
     }
 
@@ -72,7 +74,7 @@ final class TlsFiles extends SslContext {
             }
         } catch (IOException | GeneralSecurityException e) {
             System.getLogger("io.actd.client")
-                    .log(System.Logger.Level.WARNING, "renewed certificates can not be read: " + files, e);
+                    .log(System.Logger.Level.WARNING, "failed to reload certificates: " + files, e);
         }
         return context;
     }

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A transaction that is being built. Each method returns a new object; nothing is sent before {@link #commit}.
+ * An immutable transaction builder. Nothing is sent before {@link #commit}.
  *
- * @param <R> type that {@link #commit} returns: the result, or a stage of it
+ * @param <R> the type that {@link #commit} returns: the result, or a stage of it
  */
 public final class Transaction<R> {
     /** Sends the transaction. */
@@ -46,30 +46,31 @@ public final class Transaction<R> {
         return with(join(txn.conditions(), List.of(more)), txn.then(), txn.otherwise());
     }
 
-    /** Adds operations that are done if all conditions hold. */
+    /** Adds operations that run if all conditions hold. */
     public Transaction<R> then(Op... ops) {
         return with(txn.conditions(), join(txn.then(), List.of(ops)), txn.otherwise());
     }
 
-    /** Adds operations that are done if not all conditions hold. */
+    /** Adds operations that run if a condition fails. */
     public Transaction<R> otherwise(Op... ops) {
         return with(txn.conditions(), txn.then(), join(txn.otherwise(), List.of(ops)));
     }
 
     /**
-     * Declares that doing the transaction twice does no harm. Then the client sends it again when an answer is lost, instead of
-     * failing with {@link OutcomeUnknownException}. The second time, the conditions may fail because the first was done.
+     * Declares that executing the transaction twice is harmless. If a response is lost, the client then retries instead
+     * of failing with {@link OutcomeUnknownException}. On the retry, the conditions may fail because the first attempt
+     * was applied.
      */
     public Transaction<R> repeatable() {
         return new Transaction<>(txn, true, timeout, commit);
     }
 
-    /** With another time-out than the client's other calls. */
+    /** Overrides the client's timeout for this transaction. */
     public Transaction<R> within(Duration timeout) {
         return new Transaction<>(txn, repeatable, timeout, commit);
     }
 
-    /** Sends it. */
+    /** Sends the transaction. */
     public R commit() {
         return commit.commit(txn, repeatable, timeout);
     }

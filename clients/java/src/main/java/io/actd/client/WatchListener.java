@@ -4,36 +4,36 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 
 /**
- * Hears the changes of watched keys: every change once, in the order of revisions, one call after the other. It may block; this
- * does not delay other listeners. Exceptions that it throws are logged.
+ * Receives the changes of watched keys: each change exactly once, in revision order, one call at a time. A listener may
+ * block without delaying other listeners. Exceptions that it throws are logged.
  */
 @FunctionalInterface
 public interface WatchListener {
-    /** A key was written or deleted. */
+    /** Called when a key was written or deleted. */
     void changed(Change change);
 
-    /** All changes of one or more revisions. Changes of one transaction always come together. */
+    /** Called with all changes of one or more revisions. The changes of a transaction are never split. */
     default void changed(List<Change> changes) {
         changes.forEach(this::changed);
     }
 
     /**
-     * Changes were missed, and the store no longer keeps them; or the store lost changes because it was restored from a backup.
-     * {@code copy} has all watched keys that exist now; later changes follow it. Unless overridden, each key of the copy is
-     * reported as a change, and missed deletions are not reported.
+     * Called when missed changes have been compacted, or when the store has lost changes because it was restored from a
+     * backup. {@code copy} contains all watched keys that exist now; later changes follow it. By default each of these
+     * keys is reported as a change, and missed deletions are not reported.
      */
     default void refreshed(Result.Got copy) {
         copy.items().forEach(item -> changed(new Change(item, false, null)));
     }
 
-    /** The connection to the store is lost. The watch resumes by itself, and no change will be missing. */
+    /** Called when the connection is lost. The watch resumes by itself and misses no change. */
     default void interrupted(String reason) {}
 
-    /** The connection is back. */
+    /** Called when the watch has resumed. */
     default void resumed() {}
 
-    /** The watch has ended for good, for example because the user may not read these keys. */
+    /** Called when the watch has failed permanently, for example because the user may not read these keys. */
     default void failed(StoreException cause) {
-        System.getLogger("io.actd.client").log(Level.ERROR, "a watch has ended", cause);
+        System.getLogger("io.actd.client").log(Level.ERROR, "watch failed", cause);
     }
 }

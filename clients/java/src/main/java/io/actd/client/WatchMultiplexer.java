@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of a client, over one stream. When the stream breaks, a new one is opened at the next endpoint, and each watch
- * resumes at the first revision that it has not received. This object is the lock of all fields; listeners run without it.
+ * Multiplexes all watches of a client over one gRPC stream. When the stream breaks, a new one is opened at the next
+ * endpoint, and each watch resumes at the first revision that it has not received. All fields are guarded by this;
+ * listeners run without the lock.
  */
 final class WatchMultiplexer {
     private static final long FIRST_PAUSE_MILLIS = 20;
@@ -39,11 +40,14 @@ final class WatchMultiplexer {
 
     private final Set<WatchState> all = new LinkedHashSet<>();
     private final Map<Long, WatchState> onStream = new HashMap<>();
-    /** Ids of watches whose creation is not yet answered. Answers come in this order; a refusal has no id. */
+    /**
+     * IDs of the watches whose create request has no response yet. Responses arrive in this order; a rejection carries
+     * no ID.
+     */
     private final Queue<Long> asked = new ArrayDeque<>();
 
     private @Nullable Stream stream;
-    /** Whether a new stream is on its way: a login is running, or the pause before the next attempt. */
+    /** Whether a new stream is about to be opened, after a login or a backoff. */
     private boolean opening;
 
     private long lastId;
@@ -69,7 +73,10 @@ final class WatchMultiplexer {
         return watcher;
     }
 
-    /** Reads the present revision first: a watch "from now on" does not say at which revision it begins (spec W-6). */
+    /**
+     * Reads the current revision first, because a watch without a start revision does not report where it starts (spec
+     * W-6).
+     */
     private void beginNow(WatchState watcher) {
         watcher.away = true;
         requests.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((got, failure) -> {
@@ -87,7 +94,7 @@ final class WatchMultiplexer {
         });
     }
 
-    /** Creates the watch on the present stream. Without a stream it opens one, which then creates all waiting watches. */
+    /** Creates the watch on the current stream. If there is none, opens one, which then creates all waiting watches. */
     private void create(WatchState watcher) {
         watcher.away = false;
         if (stream == null) {
@@ -127,7 +134,7 @@ final class WatchMultiplexer {
         stream = new Stream(calls.endpoints().current(), token);
         stream.start();
         for (var watcher : List.copyOf(all)) {
-            if (stream == null) return; // refused at once
+            if (stream == null) return; // the stream has failed already
             if (watcher.id == 0 && !watcher.away) create(watcher);
         }
     }
@@ -164,7 +171,7 @@ final class WatchMultiplexer {
             failures = 0;
             created(watcher, message.getHeader());
         } else if (message.getEventsCount() == 0) {
-            watcher.next = Math.max(watcher.next, revision + 1); // no changes up to here
+            watcher.next = Math.max(watcher.next, revision + 1); // a progress notification
         } else {
             watcher.received(
                     message.getEventsList().stream().map(ProtoConverter::change).toList(), !message.getFragment());
@@ -174,8 +181,8 @@ final class WatchMultiplexer {
     }
 
     /**
-     * The store may have lost changes that the watch has told: its data came from a backup, or it began anew. Then it has another
-     * cluster id or a lower revision.
+     * Detects that the store has lost changes which the watch has delivered, because it was restored from a backup or
+     * recreated. It then has another cluster ID or a lower revision.
      */
     private void created(WatchState watcher, ResponseHeader header) {
         long before = watcher.cluster;
@@ -195,11 +202,13 @@ final class WatchMultiplexer {
         watcher.begun.completeAsync(() -> watcher, executor);
     }
 
-    /** A member that lags behind also has a lower revision, but a linearizable read gives that of the whole store. */
+    /**
+     * A lagging member also reports a lower revision, so this checks the cluster's revision with a linearizable read.
+     */
     private void compare(WatchState watcher, long id, long reached) {
         requests.get(Op.get(Keys.key(watcher.keys.from())).keysOnly()).whenComplete((got, failure) -> {
             synchronized (this) {
-                if (watcher.id != id) return; // each new stream compares again
+                if (watcher.id != id) return; // each new stream checks again
                 if (failure != null) {
                     later(() -> compare(watcher, id, reached));
                 } else if (got.revision() < reached) {
@@ -228,11 +237,14 @@ final class WatchMultiplexer {
             watcher.failed(
                     login || reason.contains("permission denied")
                             ? new AccessDeniedException(reason, "PERMISSION_DENIED")
-                            : new StoreException(reason.isEmpty() ? "the store ended the watch" : reason, "CANCELLED"));
+                            : new StoreException(reason.isEmpty() ? "the server canceled the watch" : reason, "CANCELLED"));
         }
     }
 
-    /** The store does not have the changes since {@code next}: reads a copy of the keys for the listener instead. */
+    /**
+     * Resynchronizes a watch whose missing changes are unavailable: reads all watched keys and passes them to the
+     * listener.
+     */
     private void refresh(WatchState watcher) {
         watcher.away = true;
         requests.copy(watcher.keys).whenComplete((copy, failure) -> {
@@ -259,7 +271,7 @@ final class WatchMultiplexer {
         watcher.leftStream();
     }
 
-    /** The watch's listener has handled everything: if the watch had left the stream for that, it returns. */
+    /** Called when the listener's queue is drained. Recreates the watch if it was paused for backpressure. */
     synchronized void caughtUp(WatchState watcher) {
         if (watcher.isFull() && !watcher.closed) create(watcher);
     }
@@ -301,7 +313,7 @@ final class WatchMultiplexer {
         if (stream != null) stream.abort("closed");
     }
 
-    /** One call of Watch. */
+    /** One Watch RPC. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
         final Endpoint endpoint;
         final String token;
@@ -323,10 +335,10 @@ final class WatchMultiplexer {
             timer.schedule(this::giveUpIfMute, patience, TimeUnit.MILLISECONDS);
         }
 
-        /** Ends the stream if the member accepted the connection but never answered. */
+        /** Cancels the stream if the member accepted the connection but never responded. */
         private void giveUpIfMute() {
             synchronized (WatchMultiplexer.this) {
-                if (!heard && !over && !calls.endpoints().isOne()) abort("no answer");
+                if (!heard && !over && !calls.endpoints().isOne()) abort("no response");
             }
         }
 
@@ -341,7 +353,7 @@ final class WatchMultiplexer {
             call.cancel(reason, null);
         }
 
-        /** Ends the stream, so that a new one begins with a new token. */
+        /** Cancels the stream, so that a new one is opened with a new token. */
         void restart() {
             calls.tokens().expired(token);
             abort("a new token is needed");

@@ -11,13 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One watch: the next revision to receive, and the changes that wait for its listener. {@link WatchMultiplexer} guards all fields.
+ * The state of one watch: the next revision to receive, and the changes queued for its listener.
+ * {@link WatchMultiplexer} guards all fields.
  *
- * <p>A revision counts as received only when all of its changes have come. After a broken stream the watch resumes behind the
- * last received revision, so no change is lost or reported twice.
+ * <p>A revision counts as received only when all of its changes have arrived. After a broken stream the watch resumes
+ * after the last received revision, so no change is lost or delivered twice.
  */
 final class WatchState implements Watch {
-    /** If more bytes wait for a slow listener, the watch leaves the stream until the listener has caught up. */
+    /**
+     * If more bytes are queued for a slow listener, the watch is removed from the stream until the listener has caught
+     * up.
+     */
     static final long LONGEST_QUEUE_BYTES = 16 << 20;
 
     private static final long CHANGE_BYTES = 200;
@@ -37,7 +41,10 @@ final class WatchState implements Watch {
     long reached;
     /** The id of the cluster that serves the watch; 0 if not known. */
     long cluster;
-    /** Whether the watch stays off the stream for now: its listener lags behind, or a revision or copy is being read for it. */
+    /**
+     * Whether the watch is kept off the stream, because its listener lags or because its start revision or its keys are
+     * being read.
+     */
     boolean away;
 
     private boolean full;
@@ -55,13 +62,16 @@ final class WatchState implements Watch {
         this.callbacks = new SerialExecutor(executor, () -> watches.caughtUp(this));
     }
 
-    /** Completed when the store has accepted the watch. If that takes too long, or the result is cancelled, the watch ends. */
+    /**
+     * Completes when the server has created the watch. On a timeout, or if the future is cancelled, the watch is
+     * closed.
+     */
     CompletableFuture<Watch> begunWithin(Duration timeout) {
         var inTime = begun.copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure instanceof TimeoutException
-                                ? new StoreUnavailableException("no endpoint took the watch in time", "UNAVAILABLE")
+                                ? new StoreUnavailableException("no endpoint created the watch in time", "UNAVAILABLE")
                                 : failure));
         inTime.whenCompleteAsync(
                 (watch, failure) -> {
@@ -71,7 +81,9 @@ final class WatchState implements Watch {
         return inTime;
     }
 
-    /** @param complete whether the last revision has all its changes; if not, the next message brings more of them */
+    /**
+     * @param complete false for a fragment, whose last revision may continue in the next response
+     */
     void received(List<Change> changes, boolean complete) {
         part.addAll(changes);
         if (part.isEmpty()) return;

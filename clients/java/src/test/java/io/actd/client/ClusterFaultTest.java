@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Three members as processes. While clients write and hold a session, the leader, which also serves a watch, is killed, frozen or
- * replaced by another leader.
+ * Runs three members as processes. While clients write and hold a session, the leader, which also serves a watch, is
+ * killed, paused or replaced by another leader.
  */
 @Tag("soak")
 class ClusterFaultTest {
@@ -43,9 +43,9 @@ class ClusterFaultTest {
 
     private static final int WRITERS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /** A busy machine may end a call late; a call that takes this long hangs. */
+    /** A busy host may complete a call late; a call that takes this long counts as hanging. */
     private static final Duration HANGS = TIMEOUT.multipliedBy(4);
-    /** The limit for starts of members, elections of leaders and watches that change their member. */
+    /** The time limit for member starts, leader elections and watch failovers. */
     private static final Duration LATEST = Duration.ofMinutes(2);
 
     private final List<Member> members = new ArrayList<>();
@@ -120,7 +120,7 @@ class ClusterFaultTest {
         for (var member : members) member.close();
     }
 
-    /** Repeats a request until the store answers it. */
+    /** Retries a request until it succeeds. */
     private static <T> T insist(Supplier<T> question) {
         long begun = System.nanoTime();
         while (true) {
@@ -144,7 +144,10 @@ class ClusterFaultTest {
         });
     }
 
-    /** Writes rising numbers to its own key until the test is over, and returns the longest time that a call took. */
+    /**
+     * Writes increasing numbers to one key until the test is over, and returns the longest call duration in
+     * nanoseconds.
+     */
     private long write(Settings settings, String key) {
         long longest = 0;
         try (var store = Store.connect(settings)) {
@@ -189,7 +192,7 @@ class ClusterFaultTest {
             assertTrue(items.stream().anyMatch(item -> item.lease() == session.lease()), "the session's key is gone");
             awaitChange(insist(() -> store.put("w/last", "")));
             for (var item : items)
-                assertTrue(versions.getOrDefault(item.key(), 0L) >= item.version(), () -> "too little of " + item);
+                assertTrue(versions.getOrDefault(item.key(), 0L) >= item.version(), () -> "events are missing for " + item);
         }
     }
 

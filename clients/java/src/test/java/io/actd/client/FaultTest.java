@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Endpoints that refuse connections, stop answering or come back. */
+/** Tests the client against endpoints that refuse connections, stop responding or come back. */
 class FaultTest extends ServerTest {
     private static final Duration PATIENCE = Duration.ofMillis(400);
 
@@ -58,7 +58,7 @@ class FaultTest extends ServerTest {
     @Test
     @Tag("soak")
     void a_host_may_have_an_underscore_but_a_port_must_exist() {
-        // A name server may be slow. The JVM remembers its refusal.
+        // DNS may be slow. This fills the JVM's negative cache.
         assertThrows(UnknownHostException.class, () -> InetAddress.getByName("no_such_host"));
         for (var url : List.of("http://no_such_host:2379", "no_such_host:2379")) {
             try (var client = Store.connect(Settings.of(url).withTimeout(Duration.ofSeconds(2)))) {
@@ -112,7 +112,7 @@ class FaultTest extends ServerTest {
             var session = client.session(Duration.ofSeconds(4));
             session.onChange(states::add);
             session.onChange(state -> {
-                throw new IllegalStateException("a listener that fails keeps nothing from others");
+                throw new IllegalStateException("a failing listener must not affect the others");
             });
             var left = new LinkedBlockingQueue<State>();
             session.onChange(left::add).close();
@@ -128,7 +128,7 @@ class FaultTest extends ServerTest {
             assertEquals(State.IN_DOUBT, states.poll(10, TimeUnit.SECONDS));
             assertEquals(State.LOST, states.poll(10, TimeUnit.SECONDS));
             assertTrue(left.isEmpty());
-            assertTrue(store.get("f").isPresent(), "somebody else could have begun already");
+            assertTrue(store.get("f").isPresent(), "the key expired before the session was reported lost");
             while (store.get("f").isPresent()) LockSupport.parkNanos(1_000_000);
             cable.resume();
         }

@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A server that plays a member that lags behind: no real member does so at a certain moment. */
+/** Uses a scripted server as a lagging member, because a real member cannot be made to lag at an exact moment. */
 class LaggingMemberTest {
     private final AtomicLong revision = new AtomicLong(10);
     private final BlockingQueue<StreamObserver<WatchResponse>> streams = new LinkedBlockingQueue<>();
@@ -40,7 +40,7 @@ class LaggingMemberTest {
         answer.onCompleted();
     }
 
-    /** Each stream brings one event. The second begins at an older revision than the first has reached. */
+    /** Each stream delivers one event. The second is created at an older revision than the first has reached. */
     private StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answer) {
         boolean first = revision.get() == 10;
         streams.add(answer);

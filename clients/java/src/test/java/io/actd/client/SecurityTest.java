@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Users and certificates. */
+/** Tests authentication and TLS. */
 @Execution(ExecutionMode.CONCURRENT)
 class SecurityTest {
     @TempDir

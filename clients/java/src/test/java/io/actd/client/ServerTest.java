@@ -19,14 +19,14 @@ public abstract class ServerTest {
     protected ServerUnderTest target;
 
     protected ServerUnderTest.Server server;
-    /** A client with a direct connection to the server, without a {@code Cable}. */
+    /** A client with a direct connection to the server, without a proxy. */
     protected Store store;
 
     @BeforeParameterizedClassInvocation
     void start(ServerUnderTest target, @TempDir Path dir) throws Exception {
         server = target.start(dir);
         store = Store.connect(Settings.of(server.url()).withTimeout(Duration.ofSeconds(30)));
-        store.put("ready", ""); // a busy machine needs seconds to load all classes
+        store.put("ready", ""); // a busy host needs seconds to load all classes
     }
 
     @AfterParameterizedClassInvocation

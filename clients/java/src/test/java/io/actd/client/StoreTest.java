@@ -100,7 +100,7 @@ class StoreTest extends ServerTest {
     void stages_go_on_where_they_may_block() throws Exception {
         Thread caller = Thread.currentThread();
         Thread next;
-        do { // A stage that is added after the answer runs in the caller.
+        do { // A stage that is added after the response runs on the calling thread.
             next = store.async()
                     .put("e", "1")
                     .thenApply(revision -> {

@@ -44,7 +44,7 @@ class WatchTest extends ServerTest {
 
         @Override
         public void refreshed(Result.Got copy) {
-            lines.add("copy of " + copy.items().size());
+            lines.add("resync of " + copy.items().size());
         }
 
         @Override
@@ -174,8 +174,8 @@ class WatchTest extends ServerTest {
     void changes_of_a_transaction_come_together_also_if_they_are_long() throws Exception {
         var notes = new Notes();
         var puts = new Op[40];
-        // Just below 1.5 MiB, the limit for a request.
-        // The events also contain the old values, so the answer comes in parts.
+        // Just below 1.5 MiB, the request limit. The events also contain the previous values, so the response is
+        // fragmented.
         for (int i = 0; i < puts.length; i++) puts[i] = put("d/" + i, "y".repeat(32 << 10));
         store.when().then(puts).commit();
         try (var client = Store.connect(server.url());

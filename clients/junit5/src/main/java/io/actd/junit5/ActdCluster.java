@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
-/** The members of a test class. They start with an empty store, and end after the last test of the class. */
+/** The cluster of a test class. It starts with an empty store and is stopped after the last test of the class. */
 public final class ActdCluster {
     private static final Duration LEADER = Duration.ofSeconds(30);
 
@@ -28,7 +28,7 @@ public final class ActdCluster {
         }
     }
 
-    /** Starts all members at the same time: the first start of a cluster needs all of them. */
+    /** Starts all members concurrently, because bootstrapping a cluster needs all of them. */
     CompletableFuture<Void> start() {
         return CompletableFuture.allOf(members.stream()
                 .map(member -> CompletableFuture.runAsync(
@@ -37,15 +37,15 @@ public final class ActdCluster {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Kills all members, and starts them with their old data. Returns when they serve clients. */
+    /** Kills all members and restarts them with their data. Returns when they serve clients. */
     public void restart() {
         members.forEach(ActdMember::kill);
         start().join();
     }
 
     /**
-     * Lets time pass for the leader without waiting for it. Returns when the leases with less than a second left are gone.
-     * A session that loses its lease notices that at its next keep-alive. Requests that are under way may time out.
+     * Moves the leader's clock forward. Returns when the leases with less than a second left have expired. A session
+     * notices the loss of its lease at its next keep-alive. Requests in flight may time out.
      */
     public void advanceClock(Duration time) {
         leader().advanceClock(time);
@@ -56,14 +56,14 @@ public final class ActdCluster {
         return List.copyOf(members);
     }
 
-    /** The leader; waits while there is none. A member that is cut off from the others does not count. */
+    /** Returns the leader, waiting up to 30 seconds for one. A partitioned member does not count. */
     public ActdMember leader() {
         long deadline = System.nanoTime() + LEADER.toNanos();
         while (System.nanoTime() < deadline) {
             for (var member : members) if (member.leads() && (members.size() == 1 || !member.isCutOff())) return member;
             LockSupport.parkNanos(1_000_000);
         }
-        throw new IllegalStateException("no member leads");
+        throw new IllegalStateException("no leader was elected");
     }
 
     /** The URLs of all members, separated by commas, for {@link Store#connect}. */

@@ -13,7 +13,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class ActdExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace OURS = Namespace.create(ActdExtension.class);
 
-    /** A nested class without the annotation goes on with the store of the class around it. */
+    /** A nested class without the annotation shares the cluster of its enclosing class. */
     private static boolean isNested(ExtensionContext context) {
         return !AnnotationSupport.isAnnotated(context.getRequiredTestClass(), ActdTest.class);
     }
@@ -28,7 +28,7 @@ final class ActdExtension implements BeforeAllCallback, AfterAllCallback, Parame
         start(context);
     }
 
-    /** Starts the store of a class, unless it runs already. */
+    /** Starts the cluster of a class, unless it is already running. */
     private static void start(ExtensionContext context) {
         if (isNested(context) || context.getStore(OURS).get(context.getRequiredTestClass()) != null) return;
         context.getStore(OURS).put(context.getRequiredTestClass(), "started");

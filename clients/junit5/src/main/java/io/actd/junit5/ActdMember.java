@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One member of the store, with methods that cause faults. */
+/** One member of the test cluster, with methods that inject faults. */
 public final class ActdMember {
     private final ServerLauncher servers;
     private final Map<String, String> flags;
@@ -65,7 +65,7 @@ public final class ActdMember {
         cutOff = false;
     }
 
-    /** Kills the member: connections break, and the member tells neither clients nor other members. */
+    /** Kills the member: its connections break, and it notifies neither clients nor peers. */
     public synchronized void kill() {
         var killed = server;
         if (killed == null) return;
@@ -78,15 +78,15 @@ public final class ActdMember {
     }
 
     /**
-     * Kills the member if it runs, and starts it with its old data. Returns when it serves clients, which takes a majority of
-     * the members: {@link ActdCluster#restart} restarts them all.
+     * Kills the member if it is running, and restarts it with its data. Returns when it serves clients, which needs a
+     * quorum; {@link ActdCluster#restart} restarts all members.
      */
     public synchronized void restart() {
         kill();
         start();
     }
 
-    /** Freezes the member: connections stay open, but it answers nothing. */
+    /** Pauses the member: its connections stay open, but it does not respond. */
     public synchronized void pause() {
         cutOff();
         clients.pause();
@@ -97,13 +97,13 @@ public final class ActdMember {
         heal();
     }
 
-    /** Cuts the member off from the other members; clients still reach it. */
+    /** Partitions the member from its peers; clients can still reach it. */
     public synchronized void cutOff() {
         cutOff = true;
         if (server != null) server.cutOff(true);
     }
 
-    /** Ends {@link #cutOff} and {@link #pause}. */
+    /** Reverts {@link #cutOff} and {@link #pause}. */
     public synchronized void heal() {
         cutOff = false;
         if (server != null) server.cutOff(false);
@@ -114,7 +114,7 @@ public final class ActdMember {
         if (server != null) server.advanceClock(time);
     }
 
-    /** The result is completed when the member has closed its files. */
+    /** The future completes when the member has closed its files. */
     synchronized CompletableFuture<Void> close() {
         kill();
         unchecked(clients::close);

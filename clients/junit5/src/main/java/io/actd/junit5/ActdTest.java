@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Gives a test class its own real store, at revision 1 and without keys, leases or users. Methods and constructors can have parameters of the
- * types {@link ActdCluster} and {@link io.actd.client.Store}. Nested classes go on with the store of the class around them.
+ * types {@link ActdCluster} and {@link io.actd.client.Store}. Nested classes share the store of their enclosing class.
  *
  * <pre>{@code
  * @ActdTest(members = 3)

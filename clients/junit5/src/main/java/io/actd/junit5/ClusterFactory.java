@@ -15,7 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Makes the clusters of a test run. They share the server's classes and a temporary directory, which ends with the run. */
+/**
+ * Creates the clusters of a test run. They share the server's classes and a temporary directory, which is deleted after
+ * the run.
+ */
 @SuppressWarnings("deprecation") // JUnit before 5.13 closes only resources of this type
 final class ClusterFactory implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     private static final String PREFIX = "actd-junit5-";
@@ -31,7 +34,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
         servers = new ServerLauncher(Files.createDirectory(dir.resolve("lib")));
     }
 
-    /** Begins to start a cluster for the next {@link #start} of that size. */
+    /** Starts a cluster in the background, for the next {@link #start} of that size. */
     void startEarly(int members) {
         early.put(members, CompletableFuture.supplyAsync(() -> startNew(members), task -> Thread.ofPlatform()
                 .name("actd-start")
@@ -65,7 +68,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
         }
     }
 
-    /** Ends a cluster and deletes its data, without waiting for it. */
+    /** Stops a cluster and deletes its data in the background. */
     void end(ActdCluster cluster) {
         var closed = cluster.members().stream().map(ActdMember::close).toArray(CompletableFuture[]::new);
         endings.add(CompletableFuture.allOf(closed).thenRun(() -> delete(cluster.dir())));
@@ -89,7 +92,10 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
         }
     }
 
-    /** Deletes what test runs that were killed have left, after a day: a process of another container can not be seen. */
+    /**
+     * Deletes the directories of killed test runs. It waits a day, because a process in another container is not
+     * visible.
+     */
     private static void deleteLeftovers(Path temporary) throws IOException {
         var yesterday = FileTime.from(Instant.now().minus(Duration.ofDays(1)));
         try (var left = Files.newDirectoryStream(temporary, PREFIX + "[0-9]*-*")) {
@@ -99,7 +105,7 @@ final class ClusterFactory implements ExtensionContext.Store.CloseableResource, 
                 try {
                     if (Files.getLastModifiedTime(dir).compareTo(yesterday) < 0) delete(dir);
                 } catch (IOException | UncheckedIOException e) {
-                    // it is another user's, or another test run deletes it at this moment
+                    // it belongs to another user, or another test run is deleting it
                 }
             }
         }

@@ -12,11 +12,12 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Starts the members of the first {@link ActdTest} class as soon as JUnit has discovered the tests. The JVM then loads the server's
- * classes while other tests run, and keeps them until JUnit's session ends. JUnit finds this class by itself.
+ * Starts the members of the first {@link ActdTest} class as soon as JUnit has discovered the tests. The JVM then loads
+ * the server's classes while other tests run, and keeps them until the launcher session closes. JUnit finds this class
+ * through the service loader.
  */
 public final class EarlyStart implements LauncherSessionListener {
-    /** Of the tests that this thread and its children run. */
+    /** The factory for the tests that this thread and its children run. */
     private static final ThreadLocal<@Nullable ClusterFactory> RUNNING = new InheritableThreadLocal<>();
 
     /** Null until the session has a class that needs members. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
-/** A process of etcd in the place of a member, for {@code -Dactd.etcd=PATH}. */
+/** An etcd process that replaces the embedded member if {@code -Dactd.etcd=PATH} is set. */
 final class EtcdProcess implements Server {
     private static final int PAGE_MILLIS = 1000;
 
@@ -62,7 +62,7 @@ final class EtcdProcess implements Server {
 
     @Override
     public void advanceClock(Duration time) {
-        Assumptions.assumeTrue(false, "the clock of etcd can not be moved");
+        Assumptions.assumeTrue(false, "the clock of etcd cannot be advanced");
     }
 
     @Override

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.jar.JarFile;
 
 /**
- * Starts members in their own class loader. It has only the JDK and the server's jars, which this jar contains, so the test may
- * use any version of Pekko, Scala, gRPC or Netty. {@code -Dactd.server.lib=DIR} uses the jars in DIR instead.
+ * Starts members in an isolated class loader. It sees only the JDK and the server's jars, which are bundled in this
+ * jar, so the test may use any version of Pekko, Scala, gRPC or Netty. {@code -Dactd.server.lib=DIR} uses the jars in
+ * DIR instead.
  */
 final class ServerLauncher implements AutoCloseable {
     private static final String BUNDLE = "/META-INF/actd-server/";
@@ -30,7 +31,7 @@ final class ServerLauncher implements AutoCloseable {
     ServerLauncher(Path dir) throws IOException {
         var urls = new ArrayList<URL>();
         for (var jar : jars(dir)) urls.add(jar.toUri().toURL());
-        // RocksDB is too large to be contained. Machines without a native LevelDB have it on the test's class path.
+        // RocksDB is too large to bundle. On platforms without a native LevelDB, it must be on the test's class path.
         for (var found :
                 Collections.list(ServerLauncher.class.getClassLoader().getResources("org/rocksdb/RocksDB.class")))
             urls.add(((JarURLConnection) found.openConnection()).getJarFileURL());

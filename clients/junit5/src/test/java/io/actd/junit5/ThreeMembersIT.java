@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The faults that a test can cause. */
+/** Tests the faults that a test can inject. */
 @ActdTest(members = 3)
 class ThreeMembersIT {
     private static Store only(ActdMember member) {
@@ -47,7 +47,7 @@ class ThreeMembersIT {
         }
     }
 
-    /** It belongs to the class around it. */
+    /** Shares the cluster of the enclosing class. */
     @Nested
     class Restart {
         @Test
@@ -59,7 +59,7 @@ class ThreeMembersIT {
         }
     }
 
-    /** A busy machine may need more than a second for a first connection. */
+    /** A busy host may need more than a second for the first connection. */
     private static String await(Store store, String key) {
         while (true) {
             try {
@@ -78,7 +78,7 @@ class ThreeMembersIT {
             await(client, "a");
             member.pause();
             assertThrows(StoreException.class, () -> client.get("a"));
-            assertEquals("1", store.get("a").orElseThrow().asString()); // after a while, asks another member
+            assertEquals("1", store.get("a").orElseThrow().asString()); // hedged to another member
             store.put("a", "2");
             member.resume();
             assertEquals("2", await(client, "a"));
@@ -92,7 +92,7 @@ class ThreeMembersIT {
         member.cutOff();
         try (var client = only(member)) {
             assertThrows(StoreException.class, () -> client.put("c", "in doubt"));
-            assertEquals("1", store.get("b").orElseThrow().asString()); // finds a member that is not cut off
+            assertEquals("1", store.get("b").orElseThrow().asString()); // fails over to a member that is not partitioned
             store.put("b", "2");
             member.heal();
             assertEquals("2", await(client, "b"));

@@ -12,9 +12,9 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Finds services that {@link ServiceRegistration} or Go programs have registered: {@code pekko.discovery.method = actd}. It answers from
- * a local copy that follows the store. Until the first copy is read, lookups fail: an empty answer would mean that the service
- * has no address.
+ * Discovers services that {@link ServiceRegistration} or Go applications have registered: {@code pekko.discovery.method
+ * = actd}. Lookups are served from a cache that a watch keeps up to date. They fail until the cache is loaded, because
+ * an empty result would mean that the service has no address.
  */
 public final class ActdDiscovery extends ServiceDiscovery {
     private final ServiceRegistry registry;

@@ -29,11 +29,13 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease for Pekko: a key that one owner has at a time, under the session of its actor system. Set {@code actd.lease} as
- * {@code lease-implementation} of the split brain resolver, or as {@code use-lease} of singletons and shards. No method blocks.
+ * A Pekko coordination lease: a key with one owner at a time, attached to the session of the owner's actor system. Set
+ * {@code actd.lease} as {@code lease-implementation} of the split brain resolver, or as {@code use-lease} of singletons
+ * and shards. No method blocks.
  *
- * <p>The key's value is the owner and an id for each acquisition. So an owner that was restarted takes over its own lease at
- * once. If the answer to an acquisition is lost, only the key of that acquisition is deleted, never that of a newer one.
+ * <p>The key's value is the owner's name plus a unique ID for each acquisition, so a restarted owner takes over its own
+ * lease at once. If the response to an acquisition is lost, only the key of that acquisition is deleted, never that of
+ * a newer one.
  */
 public final class ActdLease extends Lease {
     private static final long RETRY_MILLIS = 500;
@@ -50,7 +52,10 @@ public final class ActdLease extends Lease {
     /** Null unless this is the lease of the split brain resolver. */
     private final @Nullable SplitBrainLeasePolicy resolver;
 
-    /** The key with the name of the last node that has borrowed the lease. Only its side may take the lease while the key exists. */
+    /**
+     * The key that names the last node that borrowed the lease. While it exists, only that node's side may acquire the
+     * lease.
+     */
     private final String loan;
 
     private long confirmedNanos; // guarded by this
@@ -155,8 +160,8 @@ public final class ActdLease extends Lease {
     }
 
     /**
-     * Takes the lease if it is free. If the store answers after the time-out, the lease is released, because the caller has
-     * failed.
+     * Acquires the lease if it is free. If the store responds after the timeout, the lease is released again, because
+     * the caller has already seen a failure.
      */
     private CompletionStage<Boolean> take(Consumer<Optional<Throwable>> lost, long deadline) {
         var answer = new CompletableFuture<Boolean>();
@@ -184,7 +189,7 @@ public final class ActdLease extends Lease {
                 .execute(() -> {
                     if (!decided.getAndSet(true))
                         answer.completeExceptionally(
-                                new LeaseTimeoutException(key + ": the store did not answer within " + timeout));
+                                new LeaseTimeoutException(key + ": the store did not respond within " + timeout));
                 });
         return answer;
     }
@@ -205,7 +210,7 @@ public final class ActdLease extends Lease {
                     var found = done.got(0).first();
                     if (found.isEmpty()) return put(session, value, null, deadline); // free by now
                     var other = found.get().asString();
-                    if (other.equals(value)) return CompletableFuture.completedStage(true); // the first answer was lost
+                    if (other.equals(value)) return CompletableFuture.completedStage(true); // the first response was lost
                     return owner(other).equals(settings.ownerName())
                             ? put(session, value, found.get(), deadline)
                             : CompletableFuture.completedStage(false);
@@ -238,12 +243,12 @@ public final class ActdLease extends Lease {
         var listener = new WatchListener() {
             @Override
             public void changed(Change change) {
-                if (change.value().filter(Bytes.of(mine.value)::equals).isEmpty()) lose(mine, "its key was taken away");
+                if (change.value().filter(Bytes.of(mine.value)::equals).isEmpty()) lose(mine, "its key was deleted or overwritten");
             }
 
             @Override
             public void refreshed(Result.Got copy) {
-                if (copy.items().isEmpty()) lose(mine, "its key was taken away");
+                if (copy.items().isEmpty()) lose(mine, "its key was deleted or overwritten");
                 else WatchListener.super.refreshed(copy);
             }
 
@@ -292,7 +297,7 @@ public final class ActdLease extends Lease {
                 .commit();
     }
 
-    /** Deletes the key, and tries again until that is done or the session has ended, which also deletes the key. */
+    /** Deletes the key, retrying until it succeeds or the session is lost, which also deletes the key. */
     private void giveBack(Session session, String name, String value) {
         if (!session.isHeld()) return;
         delete(name, value).exceptionally(failure -> {

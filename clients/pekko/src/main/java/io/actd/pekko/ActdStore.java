@@ -22,11 +22,14 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of an actor system, configured under {@code actd}, and the session that all leases of the system share. Both end
- * with the actor system.
+ * The Pekko extension that holds an actor system's client, configured under {@code actd}, and the session that all its
+ * leases share. Both are closed when the actor system terminates.
  */
 public final class ActdStore implements Extension {
-    /** Short, to ask a second endpoint soon: with a late answer, the larger side of a split could lose against the smaller. */
+    /**
+     * Short, so that a second endpoint is tried soon: with a late response, the larger side of a split could lose
+     * against the smaller.
+     */
     private static final Duration PATIENCE = Duration.ofMillis(300);
 
     private static final Id ID = new Id();
@@ -65,7 +68,7 @@ public final class ActdStore implements Extension {
         session().whenComplete((opened, failure) -> {
             if (failure != null)
                 log.error(
-                        "The store at {} can not be used: {}", store.settings().endpoints(), failure);
+                        "failed to open a session with the store at {}: {}", store.settings().endpoints(), failure);
         });
     }
 
@@ -114,7 +117,7 @@ public final class ActdStore implements Extension {
         return prefix;
     }
 
-    /** How long leases and registrations stay after their node has died. */
+    /** How long leases and registrations remain after their node has died. */
     public Duration sessionTimeout() {
         return sessionTimeout;
     }

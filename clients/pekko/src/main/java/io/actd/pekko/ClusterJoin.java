@@ -17,7 +17,12 @@ import org.apache.pekko.cluster.Cluster;
 public final class ClusterJoin {
     private ClusterJoin() {}
 
-    /** Lets this node found or join the cluster that {@code actd.join.name} names. Completed when it is a member. */
+    /**
+     * Makes this node bootstrap or join the cluster named by {@code actd.join.name}. The stage completes when the node
+     * is up.
+     *
+     * @throws ConfigException if the name is empty
+     */
     public static CompletionStage<Done> cluster(ClassicActorSystemProvider system) {
         var config = system.classicSystem().settings().config();
         var name = config.getString("actd.join.name");

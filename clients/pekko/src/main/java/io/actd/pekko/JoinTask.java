@@ -25,12 +25,12 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of {@link ClusterJoin} on one node, on its own thread.
+ * Runs {@link ClusterJoin} for one node, on its own thread.
  *
- * <p>Each node has a key below {@code nodes/}, under its session. A node that finds no such key founds the cluster: one
- * transaction writes its key and the cluster's id. The other nodes join the addresses that they read. If all keys are gone but
- * the id is still there, the nodes may only have lost the store for a while, so a new node waits some seconds for them before it
- * founds a cluster.
+ * <p>Each node has a key under {@code nodes/}, attached to its session. A node that finds no such key bootstraps the
+ * cluster: one transaction writes its key and the cluster ID. The other nodes join the addresses that they read. If all
+ * node keys are gone but the ID remains, the nodes may only have been disconnected from the store, so a new node waits
+ * a few seconds for them before it bootstraps a cluster.
  */
 final class JoinTask {
     /** The reason for a shutdown when this node's cluster is no longer the one that the store knows. */
@@ -97,7 +97,7 @@ final class JoinTask {
             }
             stay();
         } catch (InterruptedException e) {
-            // the actor system ends
+            // the actor system is terminating
         }
     }
 
@@ -109,7 +109,7 @@ final class JoinTask {
     private void complain(StoreException e) {
         if (System.nanoTime() - complained < COMPLAINT.toNanos()) return;
         complained = System.nanoTime();
-        log.warning("Can not join the cluster {} while the store is away: {}", name, e.getMessage());
+        log.warning("cannot join cluster {} while the store is unreachable: {}", name, e.getMessage());
     }
 
     private Session session() {
@@ -120,7 +120,7 @@ final class JoinTask {
         return now;
     }
 
-    /** One step towards the cluster. */
+    /** Makes one attempt to bootstrap or join the cluster. */
     private void enter() throws InterruptedException {
         var all = Keys.prefix(nodes);
         var seen = store.store().when().then(Op.get(id), Op.get(all)).commit();
@@ -130,9 +130,9 @@ final class JoinTask {
             if (!node.key().toString().equals(nodes + self)) others.add(node);
             else if (!node.asString().equals(me)) forget(node);
         }
-        if (isAdmitted()) return; // meanwhile, to the cluster whose id it knows
+        if (isAdmitted()) return; // admitted in the meantime, to the cluster whose ID it has read
         if (known.isPresent() && known.get().asString().equals(me)) {
-            found(); // an earlier attempt succeeded, but its answer was lost
+            found(); // an earlier attempt succeeded, but the response was lost
         } else if (!others.isEmpty() && known.isPresent()) {
             emptySince = 0;
             clusterId = known.get().asString();
@@ -166,7 +166,7 @@ final class JoinTask {
     }
 
     private void found() {
-        log.info("Founds the cluster {}", name);
+        log.info("bootstrapping cluster {}", name);
         clusterId = me;
         cluster.join(cluster.selfAddress());
     }
@@ -175,12 +175,12 @@ final class JoinTask {
         List<Address> addresses = others.stream()
                 .map(node -> AddressFromURIString.parse(node.key().toString().substring(nodes.length())))
                 .toList();
-        log.info("Joins the cluster {} at {}", name, addresses);
+        log.info("joining cluster {} at {}", name, addresses);
         cluster.joinSeedNodes(addresses);
         up.await(LET_IN.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Keeps this node's key, so that others find the cluster. */
+    /** Keeps this node's key registered, so that other nodes find the cluster. */
     private void stay() throws InterruptedException {
         while (ended.getCount() > 0) {
             try {
@@ -193,7 +193,7 @@ final class JoinTask {
                         .repeatable()
                         .commit();
                 if (!shown.succeeded() && shown.got(0).items().isEmpty()) {
-                    // A node that left took itself for the last one, or the store has lost its data.
+                    // A leaving node wrongly assumed that it was the last one, or the store has lost its data.
                     store.store()
                             .when(Keys.key(id).isAbsent())
                             .then(Op.put(id, own))
@@ -203,7 +203,7 @@ final class JoinTask {
                 }
                 if (!shown.succeeded()) {
                     log.error(
-                            "Another cluster {} was founded while this node could not reach the store: it shuts down",
+                            "shutting down: another cluster {} was bootstrapped while this node could not reach the store",
                             name);
                     CoordinatedShutdown.get(system).run(new AnotherCluster(name));
                     return;

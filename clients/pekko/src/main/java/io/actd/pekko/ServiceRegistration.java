@@ -36,7 +36,7 @@ public final class ServiceRegistration {
                 Thread::startVirtualThread);
     }
 
-    /** Waits while the store is away. */
+    /** Retries while the store is unreachable. */
     private static EphemeralKey register(ActdStore store, String service, String address) {
         while (true) {
             try {

@@ -8,17 +8,18 @@ import org.apache.pekko.cluster.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the lease of the split brain resolver. They matter when a failure follows an earlier one within {@code
- * release-after}, while a node still has the lease (Pekko 1.2.1 to 1.7.0).
+ * The policy for the split brain resolver's lease. It matters when a failure follows an earlier one within
+ * {@code release-after}, while a node still holds the lease (Pekko 1.2.1 to 1.7.0).
  *
  * <ul>
- *   <li>That node decides the next split with its lease, but releases it at the time set by the earlier split. The other side could
- *       then get it, and both sides would go on. So the lease is kept after each decision.
- *   <li>Another node of the same side may be the leader by now. If it were refused, it would shut its side down, as the other side
- *       does. So it may borrow the lease for one decision.
+ *   <li>That node decides the next split with its lease, but releases it at the time set by the earlier split. The
+ *     other side could then acquire it, and both sides would survive. The lease is therefore retained after each
+ *     decision.
+ *   <li>Another node of the same side may be the leader by now. If it were denied the lease, it would down its side, as
+ *     the other side does. It may therefore borrow the lease for one decision.
  * </ul>
  *
- * @param keep how long the lease is kept after a decision
+ * @param keep how long the lease is retained after a decision
  */
 record SplitBrainLeasePolicy(ActorSystem system, Duration keep) {
     private static final String SETTINGS = "pekko.cluster.split-brain-resolver.lease-majority";

@@ -42,7 +42,7 @@ class ClusterJoinIT {
     private static void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, "waited in vain");
+            assertTrue(System.nanoTime() - deadline < 0, "timed out");
             LockSupport.parkNanos(10_000_000);
         }
     }

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Three nodes as processes, and three members of the store. In each round the network splits, or a node or a member is killed.
- * There are never two singletons at once, at least one node survives, and the singleton is back in time. {@code
- * -Dstories.scale=8} plays 56 rounds.
+ * Runs three Pekko nodes as processes against a three-member store. In each round the network is partitioned, or a node
+ * or a member is killed. Checks that two singletons never overlap, that at least one node survives, and that the
+ * singleton is back in time. {@code -Dstories.scale=8} runs 56 rounds.
  */
 @ActdTest(members = 3)
 @Tag("soak")
@@ -37,7 +37,7 @@ class SplitBrainIT {
     private static final long SEED = Long.getLong("stories.seed", 1);
     /** The limit that docs/reference/pekko.md states: stable-after plus session-timeout plus 5 s. */
     private static final Duration BACK = Duration.ofSeconds(3 + 5 + 5);
-    /** A busy machine notices later that a node is gone. */
+    /** A busy host detects a lost node later. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -67,7 +67,7 @@ class SplitBrainIT {
 
         @Nullable
         String address;
-        /** How often its actor system ended. */
+        /** How often its actor system has terminated. */
         int ends;
         /** The time at which it got the singleton; 0 if it does not have it. */
         long since;
@@ -141,7 +141,7 @@ class SplitBrainIT {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            assertTrue(left > 0, () -> "in vain awaited: " + what + "\n" + String.join("\n", said()));
+            assertTrue(left > 0, () -> "timed out waiting for " + what + "\n" + String.join("\n", said()));
             wait(left);
         }
     }

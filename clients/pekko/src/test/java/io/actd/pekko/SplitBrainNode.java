@@ -18,8 +18,9 @@ import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 
 /**
- * A node of {@link SplitBrainIT}. Each line of its input is the address of a node from which it must cut itself off. It prints when it
- * joins or leaves a cluster, and when it gets or loses the singleton. After its actor system was shut down, it starts a new one.
+ * A node of {@link SplitBrainIT}. Each line of its input is the address of a node from which it must disconnect. It
+ * prints when it joins or leaves a cluster, and when it starts or stops the singleton. After its actor system has
+ * terminated, it starts a new one.
  */
 final class SplitBrainNode {
     /** The start of each line for {@link SplitBrainIT}. The time in nanoseconds and the event follow. */
@@ -64,7 +65,7 @@ final class SplitBrainNode {
         System.out.println(MARK + System.nanoTime() + " " + event);
     }
 
-    /** Takes the store's URLs. */
+    /** The argument is the store's comma-separated client URLs. */
     public static void main(String[] args) {
         var current = new AtomicReference<ActorSystem>();
         Thread.ofPlatform().daemon().start(() -> obey(current));

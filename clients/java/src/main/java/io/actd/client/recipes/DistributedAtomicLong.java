@@ -10,35 +10,36 @@ import io.actd.client.Store;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number that many programs change. Each change is done once or fails; only after {@link OutcomeUnknownException} it is unknown
- * whether it was done. The key holds the number in decimal digits; a missing key counts as 0.
+ * A counter shared by many processes. Each update is applied once or fails; only after an
+ * {@link OutcomeUnknownException} is its outcome unknown. The key holds the number in decimal digits; a missing key
+ * counts as 0.
  */
 public final class DistributedAtomicLong {
     private final Store store;
     private final String path;
 
-    /** The number at that key. */
+    /** Creates a counter that is stored at the key {@code path}. */
     public DistributedAtomicLong(Store store, String path) {
         this.store = requireNonNull(store, "store");
         this.path = requireNonNull(path, "path");
     }
 
-    /** The newest value. */
+    /** Reads the current value. */
     public long get() {
         return store.get(path).map(KeyValue::asLong).orElse(0L);
     }
 
-    /** Adds, and gives the sum. */
+    /** Adds {@code delta} and returns the new value. */
     public long addAndGet(long delta) {
         return updateAndGet(value -> Math.addExact(value, delta));
     }
 
-    /** Adds one, and gives the sum. */
+    /** Adds one and returns the new value. */
     public long incrementAndGet() {
         return addAndGet(1);
     }
 
-    /** Changes the value. If another program changes it at the same time, the function is called again with the new value. */
+    /** Applies the function and returns the new value. After a concurrent update, the function is called again. */
     public long updateAndGet(LongUnaryOperator change) {
         var item = store.get(path);
         while (true) {

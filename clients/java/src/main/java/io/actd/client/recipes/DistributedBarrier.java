@@ -10,16 +10,16 @@ import io.actd.client.Store;
 import io.actd.client.StoreException;
 import java.time.Duration;
 
-/** A barrier that makes programs wait until another program removes it. */
+/** A barrier that blocks processes until another process removes it. */
 public final class DistributedBarrier {
     private final Store store;
     private final WaitQueue line;
     private final String path;
 
     /**
-     * Names a barrier; {@link #setBarrier} creates it.
+     * Refers to the barrier at {@code path}; {@link #setBarrier} creates it.
      *
-     * @param session of this program; when it ends, a barrier that the program has set stays
+     * @param session bounds the waiting; a barrier that this process has set outlives the session
      */
     public DistributedBarrier(Store store, Session session, String path) {
         this.store = store;
@@ -35,7 +35,7 @@ public final class DistributedBarrier {
                 .commit();
     }
 
-    /** Removes the barrier: all waiting programs continue. */
+    /** Removes the barrier, which releases all waiters. */
     public void removeBarrier() {
         store.delete(path);
     }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a number of programs begin together and end together. A program whose session ends counts as gone. The barrier can be used
- * again at once: each round is known by its own revision of the key {@code PATH/ready}.
+ * Lets a fixed number of processes start and finish a computation together. A process whose session is lost counts as
+ * having left. The barrier can be reused at once: each round is identified by a revision of the key {@code PATH/ready}.
  */
 public final class DistributedDoubleBarrier {
     private final Store store;
@@ -25,7 +25,7 @@ public final class DistributedDoubleBarrier {
     private @Nullable LockHandle place;
     private long round;
 
-    /** A barrier for {@code members} programs. */
+    /** Creates a barrier for {@code members} processes. */
     public DistributedDoubleBarrier(Store store, Session session, String path, int members) {
         this.store = store;
         this.line = new WaitQueue(store, session);
@@ -35,9 +35,9 @@ public final class DistributedDoubleBarrier {
         this.members = members;
     }
 
-    /** Waits until all programs have entered; false if they did not come in time: then this program has left again. */
+    /** Waits until all processes have entered. On a timeout, leaves again and returns false. */
     public boolean enter(Duration timeout) throws InterruptedException {
-        if (place != null) throw new IllegalStateException("already within");
+        if (place != null) throw new IllegalStateException("the barrier was already entered");
         long deadline = WaitQueue.deadline(timeout);
         var own = line.join(waiters, "");
         boolean begun = false;
@@ -73,9 +73,9 @@ public final class DistributedDoubleBarrier {
         }
     }
 
-    /** Leaves, and waits until all programs of this round have left; false if they did not in time. */
+    /** Leaves, and waits until all processes of this round have left. Returns false on a timeout. */
     public boolean leave(Duration timeout) throws InterruptedException {
-        if (place == null) throw new IllegalStateException("not within");
+        if (place == null) throw new IllegalStateException("the barrier was not entered");
         long deadline = WaitQueue.deadline(timeout);
         place.close();
         place = null;

@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A queue of work, first in, first out. A program that takes an item keeps it until it calls {@link Item#done}. If its session
- * ends before that, another program gets the item. So each item is worked on at least once, and finished once. The queue is made
- * for thousands of items, not millions.
+ * A FIFO work queue. A consumer that takes an item holds it until it calls {@link Item#done}. If its session is lost
+ * before that, another consumer gets the item. Each item is therefore processed at least once and completed exactly
+ * once. The queue is designed for thousands of items, not millions.
  */
 public final class DistributedQueue {
-    /** An item that this program works on. If it is closed without {@link #complete}, another program gets it. */
+    /** An item claimed by this consumer. If it is closed without {@link #done}, another consumer gets it. */
     public static final class Item implements AutoCloseable {
         private final Store store;
         private final LockHandle claim;
@@ -40,15 +40,15 @@ public final class DistributedQueue {
             return item.value();
         }
 
-        /** A condition that holds in the store as long as no other program can have taken this item. */
+        /** A condition that holds in the store as long as no other consumer can have taken this item. */
         public Condition stillHeld() {
             return claim.stillHeld();
         }
 
         /**
-         * Removes the item, and writes its result in the same step.
+         * Removes the item and writes its results in the same transaction.
          *
-         * @return false if the session had ended and the item is no longer this program's; then nothing is written
+         * @return false if this consumer no longer holds the item; nothing is written then
          */
         public boolean done(Op... results) {
             return store.when(stillHeld())
@@ -75,7 +75,7 @@ public final class DistributedQueue {
     private final String items;
     private final String claims;
 
-    /** The queue of that name. */
+    /** Refers to the queue at {@code path}. */
     public DistributedQueue(Store store, Session session, String path) {
         this.store = store;
         this.session = session;
@@ -103,7 +103,7 @@ public final class DistributedQueue {
         }
     }
 
-    /** Waits for an item that no program works on; empty if none came in time. */
+    /** Waits for an unclaimed item and claims it; empty on a timeout. */
     public Optional<Item> take(Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
         try {
@@ -156,7 +156,7 @@ public final class DistributedQueue {
             return Optional.of(new Item(store, new LockHandle(store, session, key, claimed.revision()), item));
         return claimed.got(0)
                 .first()
-                .filter(claim -> claim.value().equals(mine)) // an earlier attempt took it, but its answer was lost
+                .filter(claim -> claim.value().equals(mine)) // an earlier attempt claimed it, but the response was lost
                 .map(claim -> new Item(store, new LockHandle(store, session, key, claim.createRevision()), item));
     }
 

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that exists as long as this program runs. If its session is lost, for example because the network failed, the key is
- * written again as soon as the store answers.
+ * A key that exists as long as this process runs. If its session is lost, for example after a network failure, the key
+ * is written again as soon as the store is reachable.
  */
 public final class EphemeralKey implements AutoCloseable {
     private static final long PAUSE_MILLIS = 500;
@@ -26,21 +26,21 @@ public final class EphemeralKey implements AutoCloseable {
     private volatile @Nullable Session session;
 
     /**
-     * Writes the key, and keeps it in the store.
+     * Writes the key and keeps it in the store.
      *
-     * @param life how long the key stays after this program has died or was cut off
+     * @param life how long the key remains after this process has died or was disconnected
      */
     public EphemeralKey(Store store, Op.Put put, Duration life) {
         this.store = requireNonNull(store, "store");
         this.put = requireNonNull(put, "put");
         this.life = requireNonNull(life, "life");
         show();
-        this.thread = Thread.ofVirtual().name("actd-presence").start(this::keep);
+        this.thread = Thread.ofVirtual().name("actd-ephemeral-key").start(this::keep);
     }
 
     private void show() {
         var next = store.session(life);
-        session = next; // so that close() ends it, even if the write fails
+        session = next; // so that close() revokes it, even if the write fails
         try {
             store.when().then(put.during(next)).repeatable().commit();
         } catch (StoreException e) {
@@ -70,7 +70,7 @@ public final class EphemeralKey implements AutoCloseable {
         try {
             show();
         } catch (StoreException e) {
-            // the store does not answer yet
+            // the store is still unreachable
         }
     }
 

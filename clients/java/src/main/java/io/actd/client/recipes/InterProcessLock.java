@@ -3,21 +3,22 @@ package io.actd.client.recipes;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A lock or a permit. Programs that wait for it get it in the order in which they came. */
+/** A fair distributed lock or permit: waiters acquire it in arrival order. */
 public interface InterProcessLock {
     /**
-     * Waits without a time limit.
+     * Acquires it, waiting without a time limit.
      *
-     * @throws SessionLostException if the session ends meanwhile
+     * @throws SessionLostException if the session is lost while waiting
      */
     default LockHandle acquire() throws InterruptedException {
         return acquire(WaitQueue.FOR_EVER).orElseThrow(SessionLostException::new);
     }
 
     /**
-     * Waits for at most {@code timeout}; empty if it was not free in time. With zero, takes it only if it is free now.
+     * Acquires it, waiting for at most {@code timeout}; empty on a timeout. With zero, acquires it only if it is free
+     * now.
      *
-     * @throws SessionLostException if the session ends meanwhile
+     * @throws SessionLostException if the session is lost while waiting
      */
     Optional<LockHandle> acquire(Duration timeout) throws InterruptedException;
 }

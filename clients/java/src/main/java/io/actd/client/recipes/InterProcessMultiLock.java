@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Several locks held together: all or none. All programs must name them in the same order, or they can deadlock. */
+/** Acquires several locks, all or none. All processes must list them in the same order, or they can deadlock. */
 public final class InterProcessMultiLock {
     private final List<InterProcessLock> locks;
 
@@ -14,7 +14,10 @@ public final class InterProcessMultiLock {
         this.locks = List.copyOf(locks);
     }
 
-    /** Waits for at most {@code timeout}; empty if not all were free in time. The caller closes the holds, one for each lock. */
+    /**
+     * Acquires all locks, waiting for at most {@code timeout}; empty on a timeout. The caller closes the handles, one
+     * for each lock.
+     */
     public Optional<List<LockHandle>> acquire(Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
         var held = new ArrayList<LockHandle>();

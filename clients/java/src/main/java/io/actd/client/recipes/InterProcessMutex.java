@@ -10,17 +10,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A lock with one holder at a time, among all programs and threads. It is not reentrant. {@code etcdctl lock PATH} and Go's
- * {@code concurrency.Mutex} take the same lock.
+ * A non-reentrant mutex across processes and threads. It is compatible with {@code etcdctl lock PATH} and Go's
+ * {@code concurrency.Mutex}.
  */
 public final class InterProcessMutex implements InterProcessLock {
     private final WaitQueue line;
     private final String prefix;
 
     /**
-     * The lock named {@code path}. Every key below {@code path/} counts as a program that waits, so no other keys may be there.
+     * Refers to the lock at {@code path}. Every key under {@code path/} counts as a waiter, so no other keys may be
+     * stored there.
      *
-     * @param session if it ends, the lock is free
+     * @param session the lock is released when its lease expires or is revoked
      */
     public InterProcessMutex(Store store, Session session, String path) {
         this.line = new WaitQueue(store, session);
@@ -35,7 +36,7 @@ public final class InterProcessMutex implements InterProcessLock {
     Optional<LockHandle> acquire(String value, Duration timeout) throws InterruptedException {
         long deadline = WaitQueue.deadline(timeout);
         var place = line.join(prefix, value);
-        // Waits only for the place right before this one, so one release wakes one waiting program.
+        // Watches only the direct predecessor, so a release wakes a single waiter.
         var before = Op.get(Keys.prefix(prefix))
                 .order(Op.Order.NEWEST_FIRST)
                 .limit(1)

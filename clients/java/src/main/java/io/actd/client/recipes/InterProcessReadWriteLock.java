@@ -9,7 +9,10 @@ import io.actd.client.Store;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A lock with many readers or one writer. Readers that come after a waiting writer wait for it, so the writer gets its turn. */
+/**
+ * A lock for many readers or one writer. Readers that arrive after a waiting writer queue behind it, so writers do not
+ * starve.
+ */
 public final class InterProcessReadWriteLock {
     private final WaitQueue line;
     private final String path;

@@ -9,7 +9,7 @@ import io.actd.client.Store;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A number of permits, given in the order of the requests. All programs must name the same number of permits. */
+/** A fair counting semaphore. All processes must use the same number of permits. */
 public final class InterProcessSemaphore implements InterProcessLock {
     private final WaitQueue line;
     private final String prefix;

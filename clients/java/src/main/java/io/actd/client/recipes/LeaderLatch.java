@@ -8,7 +8,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Says whether this program leads. It leads from the moment it is elected until it is closed or its session is lost. */
+/**
+ * Takes part in a leader election and reports whether this process is the leader. Once elected, it stays leader until
+ * it is closed or its session is lost.
+ */
 public final class LeaderLatch implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final java.util.concurrent.locks.Condition elected = lock.newCondition();
@@ -16,7 +19,7 @@ public final class LeaderLatch implements AutoCloseable {
     private volatile boolean closed;
     private final LeaderSelector selector;
 
-    /** Takes part in the election of that name from now on, as {@link LeaderSelector} does. */
+    /** Joins the election at {@code path}; the parameters are those of {@link LeaderSelector}. */
     public LeaderLatch(Store store, String path, String id, Duration life) {
         this.selector = new LeaderSelector(store, path, id, life, this::lead);
         selector.ended.thenRun(this::wake);
@@ -41,27 +44,27 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    /** Whether this program certainly still leads, by this machine's clock. */
+    /** Whether this process is certainly still the leader, by the local clock. */
     public boolean hasLeadership() {
         var hold = leadership;
         return hold != null && hold.isHeld();
     }
 
-    /** The condition for writes that only the leader may do; empty if this program does not lead. */
+    /** The condition that guards the leader's writes; empty if this process is not the leader. */
     public Optional<Condition> stillLeader() {
         return Optional.ofNullable(leadership).map(LockHandle::stillHeld);
     }
 
-    /** The fencing token of this leadership ({@link LockHandle#token}); empty if this program does not lead. */
+    /** The fencing token of this leadership ({@link LockHandle#token}); empty if this process is not the leader. */
     public Optional<Long> token() {
         return Optional.ofNullable(leadership).map(LockHandle::token);
     }
 
     /**
-     * Returns when this program leads.
+     * Blocks until this process is the leader.
      *
-     * @throws IllegalStateException if the latch is closed meanwhile
-     * @throws SessionLostException if the store is closed meanwhile
+     * @throws IllegalStateException if the latch is closed while waiting
+     * @throws SessionLostException if the client is closed while waiting
      */
     public void await() throws InterruptedException {
         lock.lock();
@@ -76,12 +79,12 @@ public final class LeaderLatch implements AutoCloseable {
         }
     }
 
-    /** The id of the program that leads. */
+    /** The ID of the current leader. */
     public Optional<String> leader() {
         return selector.leader();
     }
 
-    /** Leaves the election; another program may lead when this returns. */
+    /** Leaves the election; another process may be the leader when this returns. */
     @Override
     public void close() {
         closed = true;

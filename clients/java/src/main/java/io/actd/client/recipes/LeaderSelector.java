@@ -15,18 +15,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elects one program at a time as leader, and runs the leader's task in it. After a lost session or a finished task the program
- * takes part in the next election, until this is closed. {@code etcdctl elect} and Go's {@code concurrency.Election} take part in
- * the same election.
+ * Elects one process at a time as leader and runs a task in it. After the task returns or the session is lost, the
+ * process joins the election again, until the selector is closed. It is compatible with {@code etcdctl elect} and Go's
+ * {@code concurrency.Election}.
  */
 public final class LeaderSelector implements AutoCloseable {
     /** The work that only the leader does. */
     @FunctionalInterface
     public interface Task {
         /**
-         * Leads until it returns. It is interrupted as soon as leadership may be lost.
+         * Runs while this process is the leader; returning gives up leadership. The thread is interrupted as soon as
+         * leadership may be lost.
          *
-         * @param leadership its {@link LockHandle#stillHeld} is the condition for writes that only the leader may do
+         * @param leadership its {@link LockHandle#stillHeld} condition guards the leader's writes
          */
         void lead(LockHandle leadership) throws InterruptedException;
     }
@@ -40,18 +41,18 @@ public final class LeaderSelector implements AutoCloseable {
     private final Duration life;
     private final Task task;
     private final Thread thread;
-    /** Completed when this takes part in no more elections. */
+    /** Completes when this selector has left the election for good. */
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private volatile @Nullable Thread leader;
     private volatile boolean closed;
 
     /**
-     * Takes part in the election from now on.
+     * Joins the election.
      *
-     * @param path name of the election
-     * @param id the name of this program in {@link #leader()}
-     * @param life how long others wait for a leader that is dead or cut off
+     * @param path the name of the election
+     * @param id identifies this process in {@link #leader()}
+     * @param life the session's TTL: how long other candidates wait for a dead or disconnected leader
      */
     public LeaderSelector(Store store, String path, String id, Duration life, Task task) {
         this.store = requireNonNull(store, "store");
@@ -77,9 +78,9 @@ public final class LeaderSelector implements AutoCloseable {
                 // by close()
             } catch (StoreException e) {
                 if (!closed && !store.isClosed())
-                    LOG.log(Level.WARNING, "not in the election " + path + " for now: " + e.getMessage());
+                    LOG.log(Level.WARNING, "failed to campaign in election " + path + ", retrying: " + e.getMessage());
             }
-            pause(); // also after a task that ends at once
+            pause(); // also after a task that returns at once
         }
     }
 
@@ -100,7 +101,7 @@ public final class LeaderSelector implements AutoCloseable {
             leading.join();
         } catch (InterruptedException e) {
             leading.interrupt();
-            leading.join(); // the next leader must not begin before
+            leading.join(); // the next leader must not start before the task has stopped
             throw e;
         } finally {
             leadership.close();
@@ -115,14 +116,14 @@ public final class LeaderSelector implements AutoCloseable {
         }
     }
 
-    /** The id of the program that leads. For a program in Go or {@code etcdctl} it is the value that it proposed. */
+    /** The ID of the current leader. For a Go application or {@code etcdctl}, this is its proposal. */
     public Optional<String> leader() {
         var oldest =
                 Op.get(Keys.prefix(path + "/")).order(Op.Order.OLDEST_FIRST).limit(1);
         return store.get(oldest).first().map(KeyValue::asString);
     }
 
-    /** Ends the task, then leaves the election. The task itself may call this to resign; it must then return. */
+    /** Stops the task, then leaves the election. The task itself may call this to resign; it must then return. */
     @Override
     public void close() {
         closed = true;

@@ -13,13 +13,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Settings that change while the program runs.
+ * Settings that can change at run time.
  *
  * <pre>{@code
  * var config = new LiveConfiguration(store, "config/shop/");
  * Supplier<Long> limit = config.setting("limit", 10L, Long::parseLong);
  * ...
- * if (orders > limit.get()) ...   // the present value of the key config/shop/limit
+ * if (orders > limit.get()) ...   // the current value of the key config/shop/limit
  * }</pre>
  */
 public final class LiveConfiguration implements AutoCloseable {
@@ -27,7 +27,7 @@ public final class LiveConfiguration implements AutoCloseable {
     private final String prefix;
     private final List<Setting<?>> settings = new CopyOnWriteArrayList<>();
 
-    /** All keys that begin with {@code prefix}; the rest of a key is the setting's name. */
+    /** Follows all keys under {@code prefix}; the rest of a key is the setting's name. */
     public LiveConfiguration(Store store, String prefix) {
         this.cache = new TreeCache(store, Keys.prefix(requireNonNull(prefix, "prefix")));
         this.prefix = prefix;
@@ -37,13 +37,14 @@ public final class LiveConfiguration implements AutoCloseable {
                 });
     }
 
-    /** The present text of a setting. */
+    /** The current text of a setting. */
     public Optional<String> get(String name) {
         return cache.get(prefix + name).map(KeyValue::asString);
     }
 
     /**
-     * A setting that always has its newest valid value. A text that the parser refuses is logged, and the last value stays.
+     * Returns a supplier of the setting's latest valid value. If the parser rejects a text, that is logged and the
+     * previous value is kept.
      *
      * @param fallback the value while the key does not exist
      */
@@ -84,7 +85,7 @@ public final class LiveConfiguration implements AutoCloseable {
             try {
                 value = item.isEmpty() ? fallback : parser.apply(item.get().asString());
             } catch (RuntimeException e) {
-                System.getLogger("io.actd.client").log(Level.WARNING, key + " stays " + value + ": " + e);
+                System.getLogger("io.actd.client").log(Level.WARNING, "invalid value of " + key + ", keeping " + value + ": " + e);
             }
         }
 

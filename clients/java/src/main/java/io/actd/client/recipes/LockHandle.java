@@ -9,7 +9,10 @@ import io.actd.client.Store;
 import io.actd.client.StoreException;
 import java.util.concurrent.TimeUnit;
 
-/** A lock, permit or leadership that this program holds. It ends with {@link #close} or with its session. */
+/**
+ * A lock, permit or leadership held by this process. It is released by {@link #close}, or when its session's lease is
+ * gone.
+ */
 public final class LockHandle implements AutoCloseable {
     private static final long RETRY_MILLIS = 200;
 
@@ -31,24 +34,26 @@ public final class LockHandle implements AutoCloseable {
      * do.
      *
      * <pre>{@code
-     * boolean done = store.when(hold.stillHeld()).then(put("stock/7", "11")).commit().succeeded();
+     * boolean done = store.when(lock.stillHeld()).then(put("stock/7", "11")).commit().succeeded();
      * }</pre>
      */
     public Condition stillHeld() {
         return Keys.key(key).hasCreateRevision(token);
     }
 
-    /** The fencing token: higher than that of every earlier holder. It is for other systems that compare tokens. */
+    /** The fencing token, for other systems that compare tokens. It is higher than that of every earlier holder. */
     public long token() {
         return token;
     }
 
-    /** Whether it is certainly still held, by this machine's clock. The program may be paused right after the answer. */
+    /**
+     * Whether the lock is certainly still held, by the local clock. The process may be paused right after this returns.
+     */
     public boolean isHeld() {
         return !released && session.isHeld();
     }
 
-    /** The key in the store that represents this hold. */
+    /** The key that represents this holder in the store. */
     public Bytes key() {
         return key;
     }
@@ -57,7 +62,9 @@ public final class LockHandle implements AutoCloseable {
         return session;
     }
 
-    /** Releases it. If the store does not answer, a background thread tries again as long as the session lives. */
+    /**
+     * Releases the lock. If the store does not respond, a background thread retries as long as the session is alive.
+     */
     @Override
     public void close() {
         if (!isHeld()) return;
@@ -73,7 +80,7 @@ public final class LockHandle implements AutoCloseable {
         store.when(mine).then(Op.delete(mine.keys())).repeatable().commit();
     }
 
-    /** Deletes the key in the background if {@code mine} holds. Tries until that is done or the session ends. */
+    /** Deletes the key in the background if {@code mine} holds. Retries until it succeeds or the session is lost. */
     static void deleteLater(Store store, Session session, Condition mine) {
         Thread.ofVirtual().name("actd-release").start(() -> {
             while (session.isHeld()) {

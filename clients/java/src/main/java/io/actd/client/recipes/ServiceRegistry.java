@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Finds the addresses of services. An address stays registered as long as its program lives. Keys and values are those of etcd's
- * Go package {@code naming}, so that gRPC programs in Go find the services as {@code etcd:///SERVICE}.
+ * Registers and looks up service addresses. An address stays registered as long as its process is alive. Keys and
+ * values have the format of etcd's Go package {@code naming}, so Go gRPC clients can resolve {@code etcd:///SERVICE}.
  */
 public final class ServiceRegistry implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("\"Addr\"\\s*:\\s*\"([^\"\\\\]+)\"");
@@ -25,7 +25,11 @@ public final class ServiceRegistry implements AutoCloseable {
     private final Duration life;
     private final Map<String, TreeCache> known = new ConcurrentHashMap<>();
 
-    /** @param life how long an address stays after its program has died or was cut off */
+    /**
+     * Creates a registry.
+     *
+     * @param life how long an address remains after its process has died or was disconnected
+     */
     public ServiceRegistry(Store store, Duration life) {
         this.store = requireNonNull(store, "store");
         this.life = requireNonNull(life, "life");
@@ -43,7 +47,8 @@ public final class ServiceRegistry implements AutoCloseable {
     }
 
     /**
-     * All addresses of a service. The first call reads them from the store; later calls use a local copy that follows the store.
+     * Returns all addresses of a service. The first call reads them from the store; later calls use a cache that a
+     * watch keeps up to date.
      */
     public List<String> addresses(String service) {
         return cache(service).items().stream()
@@ -61,7 +66,7 @@ public final class ServiceRegistry implements AutoCloseable {
         return found.find() ? Optional.of(found.group(1)) : Optional.empty();
     }
 
-    /** Calls {@code listener} each time that the addresses of a service have changed. */
+    /** Calls {@code listener} whenever the addresses of a service change. */
     public void onChange(String service, Runnable listener) {
         cache(service).onChange(change -> listener.run());
     }

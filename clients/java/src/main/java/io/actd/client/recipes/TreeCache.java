@@ -25,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * A local copy of a range of keys that follows the store. Reads ask no server, and see each transaction whole or not at all.
- * While the connection to the store is lost, the copy stays as it is, and {@link #isCurrent} is false.
+ * A local cache of a key range that a watch keeps up to date. Reads make no remote call and see each transaction
+ * atomically. While the connection is lost, the cache keeps its content and {@link #isCurrent} is false.
  */
 public final class TreeCache implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
@@ -38,7 +38,7 @@ public final class TreeCache implements AutoCloseable {
     private long revision; // guarded by lock
     private volatile boolean current = true;
 
-    /** Copies these keys, and follows them until it is closed. */
+    /** Loads these keys and watches them until the cache is closed. */
     public TreeCache(Store store, Keys keys) {
         this.store = requireNonNull(store, "store");
         var copy = store.copy(requireNonNull(keys, "keys"));
@@ -58,7 +58,7 @@ public final class TreeCache implements AutoCloseable {
             apply(changes, changes.getLast().revision());
         }
 
-        /** Reports the differences between the old and the new copy as changes, also deletions. */
+        /** Reports the differences between the cached and the reloaded keys as changes, including deletions. */
         @Override
         public void refreshed(Result.Got copy) {
             var changes = new ArrayList<Change>();
@@ -115,7 +115,7 @@ public final class TreeCache implements AutoCloseable {
         }
     }
 
-    /** Reads a key from the copy. */
+    /** Reads a key from the cache. */
     public Optional<KeyValue> get(String key) {
         lock.lock();
         try {
@@ -125,7 +125,7 @@ public final class TreeCache implements AutoCloseable {
         }
     }
 
-    /** All keys in their order, at one revision. */
+    /** Returns all key-values, sorted by key and consistent at one revision. */
     public List<KeyValue> items() {
         lock.lock();
         try {
@@ -135,21 +135,21 @@ public final class TreeCache implements AutoCloseable {
         }
     }
 
-    /** Whether the copy follows the store, as far as the client knows. */
+    /** Whether the cache is still receiving updates, as far as the client knows. */
     public boolean isCurrent() {
         return current && !store.isClosed();
     }
 
-    /** Calls {@code listener} for each change from now on, after the change is in the copy. */
+    /** Calls {@code listener} for each later change, after it has been applied to the cache. */
     public void onChange(Consumer<Change> listener) {
         listeners.add(listener);
     }
 
     /**
-     * Waits until a write to one of these keys is in the copy.
+     * Waits until the cache contains a write to one of its keys.
      *
      * @param written the revision that the write returned
-     * @return whether the write was in the copy in time
+     * @return false on a timeout
      */
     public boolean await(long written, Duration timeout) throws InterruptedException {
         long left = TimeUnit.NANOSECONDS.convert(timeout);

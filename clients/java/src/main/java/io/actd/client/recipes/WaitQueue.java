@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of waiting programs. Each has its own key, and the program with the oldest key is first. The keys are those of etcd's
- * Go package {@code concurrency}, so that Java and Go programs can wait in the same queue.
+ * A distributed queue of waiters. Each waiter has its own key, and the oldest key is first. The keys are those of
+ * etcd's Go package {@code concurrency}, so Java and Go applications can share a queue.
  */
 final class WaitQueue {
     static final Duration FOR_EVER = Duration.ofDays(36_500);
@@ -41,12 +41,12 @@ final class WaitQueue {
         this.session = requireNonNull(session, "session");
     }
 
-    /** The end of a time-out in nanoTime, however long it is. */
+    /** The nanoTime deadline for a timeout of any length. */
     static long deadline(Duration timeout) {
         return System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    /** Joins the queue at its end. Threads of one session have different keys, so each has its own place. */
+    /** Joins the queue at its tail. Threads of one session get different keys, so each waits separately. */
     LockHandle join(String prefix, String value) throws InterruptedException {
         var key = Bytes.of(prefix + Long.toHexString(session.lease()) + "-" + NUMBERS.incrementAndGet());
         Result.Committed joined;
@@ -57,7 +57,7 @@ final class WaitQueue {
                     .repeatable()
                     .commit();
         } catch (StoreException e) {
-            // The key may have been written all the same, and would block all later programs.
+            // The key may have been written anyway, and would block all later waiters.
             LockHandle.deleteLater(store, session, Keys.key(key).exists());
             throw reason(e);
         }
@@ -67,26 +67,26 @@ final class WaitQueue {
         return new LockHandle(store, session, key, token);
     }
 
-    /** Why a call failed: {@link Store} reports an interrupt and an ended lease as other exceptions than a lock does. */
+    /** Translates a failure of {@link Store} into what a lock throws for an interrupt or a lost session. */
     StoreException reason(StoreException failure) throws InterruptedException {
         if (Thread.interrupted()) throw new InterruptedException();
         boolean lost = failure instanceof LeaseNotFoundException || !session.isHeld();
         return lost ? new SessionLostException() : failure;
     }
 
-    /** Decides from the places ahead whether it is this place's turn. */
+    /** Decides from the waiters ahead whether a waiter may proceed. */
     interface Ahead {
-        /** Null if it is this place's turn; else the keys of which at least one must be deleted first. */
+        /** Returns null if the waiter may proceed, else the keys of which at least one must be deleted first. */
         @Nullable
         Keys of(Result.Got ahead);
     }
 
     /**
-     * Waits until it is this place's turn; if that fails, the place is given up. Throws {@link SessionLostException}
-     * as soon as the key of the place is deleted, which may be long before the session notices a revoked lease.
+     * Waits until it is this waiter's turn, and leaves the queue if that fails. Throws {@link SessionLostException} as
+     * soon as the waiter's key is deleted, which may be long before the session notices a revoked lease.
      *
-     * @param reader reads the places that can block {@code place}
-     * @return whether the turn came in time
+     * @param reader reads the waiters that can block {@code place}
+     * @return false on a timeout
      */
     boolean await(LockHandle place, Op.Get reader, Ahead turn, long deadline) throws InterruptedException {
         boolean reached = false;

@@ -434,7 +434,7 @@ class RecipesTest extends ServerTest {
                 var other = Store.connect(cable.url());
                 var cache = new TreeCache(other, prefix("tree/"))) {
             cache.onChange(change -> {
-                throw new IllegalStateException("a listener that fails keeps nothing from others");
+                throw new IllegalStateException("a failing listener must not affect the others");
             });
             cache.onChange(change -> told.add(change.key() + (change.deleted() ? " gone" : "")));
             assertTrue(cache.await(store.put("tree/3", "3"), LONG));

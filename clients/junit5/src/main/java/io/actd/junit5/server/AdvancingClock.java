@@ -4,13 +4,13 @@ import io.actd.persistence.environment.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clock of the machine, which a test can move forward. For the member, that is like a pause of its process. */
+/** The system clock plus an offset that a test can increase. To the member, that looks like a pause of its process. */
 final class AdvancingClock implements Clock {
     private final Clock machine = Clock.system();
     private final AtomicLong aheadNanos = new AtomicLong();
 
     void advance(Duration time) {
-        if (time.isNegative()) throw new IllegalArgumentException("the clock can not go back: " + time);
+        if (time.isNegative()) throw new IllegalArgumentException("the clock cannot go back: " + time);
         aheadNanos.addAndGet(time.toNanos());
     }
 

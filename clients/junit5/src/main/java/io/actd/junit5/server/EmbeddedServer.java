@@ -23,7 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member. {@code io.actd.junit5.Server} has the same methods, and calls these by their names. */
+/**
+ * A member inside the test's JVM. The proxy for {@code io.actd.junit5.Server} calls these methods by name, so the names
+ * must match.
+ */
 public final class EmbeddedServer {
     private static final Duration EXPIRY = Duration.ofSeconds(5);
 
@@ -73,9 +76,9 @@ public final class EmbeddedServer {
     }
 
     /**
-     * Moves this member's clock forward, for tests of what a program does when its lease ends. Requests that are under way may time
-     * out. The leader decides when leases end. There, this method waits up to five seconds until the leases with less than a second
-     * left are gone.
+     * Moves this member's clock forward, to test how an application handles an expired lease. Requests in flight may
+     * time out. Only the leader expires leases; there, this waits up to five seconds until the leases with less than a
+     * second left have expired.
      *
      * @throws IllegalArgumentException if the time is negative
      */
@@ -85,7 +88,7 @@ public final class EmbeddedServer {
                 ? member.state().leases().all().stream().map(LeaseInfo::leaseId).toList()
                 : List.of();
         long deadline = System.nanoTime() + EXPIRY.toNanos();
-        // A new leader answers only after it has begun to count the time of the leases.
+        // A new leader responds only after it has started the lease timers.
         if (!leases.isEmpty()) isEnding(member, leases.getFirst(), deadline);
         clock.advance(time);
         for (long lease : leases) {
@@ -94,7 +97,7 @@ public final class EmbeddedServer {
         }
     }
 
-    /** True unless the leader says that the lease is gone, or has at least a second left. */
+    /** True unless the leader reports that the lease is gone or has at least a second left. */
     private static boolean isEnding(LeaseApi leader, long lease, long deadlineNanos) {
         var ending = new CompletableFuture<Boolean>();
         leader.timeToLive(

@@ -7,7 +7,7 @@ import io.actd.actors.peer.PeerNetwork;
 import io.actd.actors.peer.PeerTransport;
 import java.util.Collection;
 
-/** A network between members that can be cut: then every message is lost, in both directions. */
+/** Wraps a member's peer network. While partitioned, it drops every message in both directions. */
 final class PartitionableNetwork {
     private volatile boolean cut;
 

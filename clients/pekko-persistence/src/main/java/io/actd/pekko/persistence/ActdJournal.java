@@ -26,12 +26,12 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * A journal that keeps events in the store, for moderate loads: {@code pekko.persistence.journal.plugin = actd.journal}. It
- * accepts a write only if its sequence numbers are higher than all earlier ones. So if two actors have the same id, one of them
- * fails at once.
+ * A journal that keeps events in the store, for moderate loads: {@code pekko.persistence.journal.plugin =
+ * actd.journal}. It accepts a write only if its sequence numbers are higher than all earlier ones, so if two actors
+ * share a persistence ID, one of them fails at once.
  */
 public final class ActdJournal extends AsyncWriteJournal {
-    /** etcd refuses transactions with more than 128 operations, and requests of more than 1.5 MiB. */
+    /** etcd rejects transactions with more than 128 operations, and requests of more than 1.5 MiB. */
     private static final int MOST_WRITES = 100;
 
     private static final int MOST_BYTES = 1 << 20;
@@ -52,7 +52,7 @@ public final class ActdJournal extends AsyncWriteJournal {
         this.prefix = shared.prefix() + "journal/";
     }
 
-    /** Writes a number in 16 digits, so that keys are ordered by their numbers. */
+    /** Formats a number as 16 hex digits, so that keys sort numerically. */
     private static String number(long sequence) {
         return "%016x".formatted(sequence);
     }
@@ -121,9 +121,9 @@ public final class ActdJournal extends AsyncWriteJournal {
                 .thenApply(done -> {
                     boolean mine = !done.succeeded()
                             && done.got(0).first().map(KeyValue::value).equals(Optional.of(last.value));
-                    if (done.succeeded() || mine) return done; // mine: the first answer was lost
+                    if (done.succeeded() || mine) return done; // in the second case the first response was lost
                     throw new ConcurrentModificationException(
-                            "somebody else has written events of " + id + " from " + batch.getFirst().first + " on");
+                            "another writer has written events of " + id + " from " + batch.getFirst().first + " on");
                 });
     }
 
@@ -173,7 +173,10 @@ public final class ActdJournal extends AsyncWriteJournal {
         }));
     }
 
-    /** Reads from {@code from} on. A write's key has its last number, so the first key at or behind {@code from} contains it. */
+    /**
+     * Replays events starting at {@code from}. A write's key ends in its last sequence number, so the first key at or
+     * after {@code from} contains that event.
+     */
     private CompletionStage<@Nullable Void> page(
             String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
         var rest = Keys.range(Bytes.of(events(id) + number(from)), Bytes.of(events(id) + "g"));

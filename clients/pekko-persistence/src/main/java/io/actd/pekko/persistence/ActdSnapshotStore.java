@@ -96,7 +96,7 @@ public final class ActdSnapshotStore extends SnapshotStore {
                                     .find())
                         throw new IllegalArgumentException(
                                 "a snapshot of " + value.length()
-                                        + " bytes is more than the store takes: see its flag --max-request-bytes, 1.5 MiB unless set");
+                                        + " bytes exceeds the server's --max-request-bytes (1.5 MiB by default)");
                     throw new CompletionException(cause);
                 }));
     }

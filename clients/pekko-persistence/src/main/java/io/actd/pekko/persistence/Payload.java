@@ -13,11 +13,11 @@ import org.apache.pekko.serialization.Serializers;
 /**
  * A serialized object with its metadata.
  *
- * @param time when it was written, in milliseconds since 1970
- * @param tag of a durable state; empty for none
- * @param serializer id of the serializer in the actor system's configuration; 0 if there is no object
- * @param revision that the writer gave a durable state; 0 for snapshots, and in layout 1
- * @param writer the random id of the plug-in that wrote a durable state
+ * @param time when it was written, in epoch milliseconds
+ * @param tag the tag of a durable state; empty for none
+ * @param serializer the serializer's ID in the actor system's configuration; 0 if there is no object
+ * @param revision the revision that the writer gave a durable state; 0 for snapshots and in format version 1
+ * @param writer the random ID of the plugin instance that wrote a durable state
  */
 record Payload(long time, String tag, int serializer, String manifest, Bytes object, long revision, long writer) {
     private static final byte LAYOUT = 2;

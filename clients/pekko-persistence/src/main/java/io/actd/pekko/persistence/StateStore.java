@@ -89,8 +89,8 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
     }
 
     /**
-     * If a command has waited behind a delete, Pekko 1.2.1 to 1.7.0 use the revision of that delete again. From then on, the actor
-     * counts behind the key's version.
+     * If a command was stashed behind a delete, Pekko 1.2.1 to 1.7.0 reuse the revision of that delete. From then on,
+     * the actor's revision lags behind the key's version.
      */
     private boolean continuesOwn(Payload old, long revision) {
         return old.writer() == writer
@@ -123,7 +123,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         if (!payload.tag().isEmpty()) txn = txn.then(Op.put(tags + payload.tag() + END + id, ""));
         if (!oldTag.isEmpty() && !oldTag.equals(payload.tag())) txn = txn.then(Op.delete(tags + oldTag + END + id));
         return txn.repeatable().commit().thenApply(done -> {
-            // The same value is there if the first answer was lost.
+            // The key already has this value if the first response was lost.
             if (done.succeeded() || done.got(0).first().map(KeyValue::value).equals(Optional.of(value)))
                 return Done.getInstance();
             throw new ConcurrentModificationException("another writer has changed " + id);
@@ -143,7 +143,10 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
                 .map(Optional::get);
     }
 
-    /** Loads a state; empty if it has changed since the pointer was written, because the later change has its own pointer. */
+    /**
+     * Loads a state; empty if it has changed since its tag index entry was written, because the later change has its
+     * own entry.
+     */
     private CompletionStage<Optional<DurableStateChange<Object>>> load(KeyValue pointer, String tag, long revision) {
         var name = pointer.key().toString();
         var id = name.substring(name.indexOf(END) + 1);
@@ -207,7 +210,7 @@ final class StateStore implements DurableStateUpdateStore<Object>, DurableStateS
         watch.close();
     }
 
-    /** Puts changes into the stream's queue, and blocks while the stream is slow. A listener of a watch may block. */
+    /** Offers changes to the stream's queue and blocks on backpressure, which a watch listener may do. */
     private static final class Pointers implements WatchListener {
         private final SourceQueueWithComplete<KeyValue> queue;
         private long last;

@@ -17,7 +17,7 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
-/** A persistent actor that stores the events it receives, and answers when they are stored. */
+/** A persistent actor that persists the events it receives and then replies. */
 final class Ledger extends AbstractPersistentActor {
     record Write(List<?> events) {}
 
